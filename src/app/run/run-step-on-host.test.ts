@@ -97,6 +97,12 @@ async function run(
 }
 
 describe('a step that runs', () => {
+  it('has more time than its actions may wait, so that they can undo their change', async () => {
+    const playing = new PlayingHost(exited(0));
+    await run(stepOf([{ kind: 'nodes-ready', nodes: ['cp-1'], deadlineSeconds: 3000 }]), playing);
+    expect(playing.requests[0]?.deadlineMs).toBeGreaterThan(3_000_000);
+  });
+
   it('tells of its actions; output before the first marker belongs to the first action', async () => {
     const { events, error } = await run(stepOf([write]), new PlayingHost(says('motd'), started(0), says('hello'), { type: 'action.finished', index: 0 }, exited(0)));
     expect(error).toBeUndefined();

@@ -13,6 +13,7 @@ import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
 
+/** Time for a step, in addition to the waits that its actions declare. These must end first, because an action undoes its change when its wait fails. */
 const STEP_DEADLINE_MS = 15 * 60_000;
 const DETAIL_LINES = 15;
 
@@ -87,7 +88,7 @@ function requestOf(step: DeployStep, { texts, cluster }: StepWorld, { outputs, f
     script,
     inputs: new Map(inputs.map((input) => [inputName(input), bytesOf(input)])),
     mode: step.provides.length > 0 ? 'attached' : 'detached',
-    deadlineMs: STEP_DEADLINE_MS,
+    deadlineMs: STEP_DEADLINE_MS + 1000 * sumOf(step.actions.map(({ action }) => kindOf(action).lasts().mostSeconds ?? 0)),
   };
 }
 
