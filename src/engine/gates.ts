@@ -3,6 +3,8 @@ import { abortable } from './abortable.ts';
 import type { Clock } from './clock.ts';
 import type { GateVerdict } from './ports.ts';
 
+const LONGEST_REST_MS = 2000;
+
 type Closed = Extract<GateVerdict, { readonly open: false }>;
 
 export interface GateLook<G> {
@@ -24,6 +26,7 @@ export async function awaitGates<G>(gates: readonly G[], look: GateLook<G>): Pro
   const sinceMs = look.clock.now();
   let told: string | undefined;
   while (!look.signal.aborted) {
+    const askedMs = look.clock.now();
     const found = await firstClosed(gates, look);
     if (found === 'stopped') return 'stopped';
     if (found === undefined) {
@@ -34,7 +37,9 @@ export async function awaitGates<G>(gates: readonly G[], look: GateLook<G>): Pro
     if (!found.verdict.mayOpen || leftMs <= 0) throw giveUp(found, look, look.clock.now() - sinceMs);
     if (found.verdict.why !== told) look.onWaiting(found.verdict.why, leftMs);
     told = found.verdict.why;
-    await look.clock.sleep(Math.min(found.verdict.againMs ?? look.everyMs, leftMs), look.signal);
+    // A slow answer comes from a busy node. More questions would delay what the gate waits for.
+    const restMs = Math.max(look.everyMs, Math.min(look.clock.now() - askedMs, LONGEST_REST_MS));
+    await look.clock.sleep(Math.min(found.verdict.againMs ?? restMs, leftMs), look.signal);
   }
   return 'stopped';
 }

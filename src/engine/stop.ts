@@ -1,3 +1,5 @@
+import { setMaxListeners } from 'node:events';
+
 /** Stage of a stop. `stopping` starts only steps that clean up, and `halted` starts none. */
 export type Stage = 'running' | 'stopping' | 'halted';
 
@@ -20,7 +22,13 @@ export function stopReason(stop: StopSignals): string {
   return stop.lost.aborted ? 'another run has taken the lock' : 'the run was interrupted';
 }
 
-/** Aborts when a step that has not started its actions may no longer start them. */
+const combined = new WeakMap<StopSignals, AbortSignal>();
+
+/** Aborts when a step that has not started its actions may no longer start them. Usual steps of a run get the same signal, so that their gates can share a look. */
 export function mayNotStart(stop: StopSignals, isCleaner: boolean): AbortSignal {
-  return AbortSignal.any([stop.hardSignal, stop.lost, ...(isCleaner ? [] : [stop.signal])]);
+  if (isCleaner) return AbortSignal.any([stop.hardSignal, stop.lost]);
+  const signal = combined.get(stop) ?? AbortSignal.any([stop.hardSignal, stop.lost, stop.signal]);
+  setMaxListeners(0, signal);
+  combined.set(stop, signal);
+  return signal;
 }

@@ -3,7 +3,7 @@ import { AppError } from '../errors/app-error.ts';
 import { API_CLIENTS_SCRIPT } from '../facts/api-clients.ts';
 import { TOKEN_SECRETS_SCRIPT } from '../facts/token-secrets.ts';
 import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
-import { briefClusterScript, clusterScript, etcdScript } from '../facts/observe/cluster-script.ts';
+import { overviewScript, clusterScript, etcdScript } from '../facts/observe/cluster-script.ts';
 import { statusScript } from '../facts/observe/status-view.ts';
 import type { Fleet } from '../app/look/observe-fleet.ts';
 import type { Host, LockAnswer, LockHolder, HostRunEvent, RunRequest } from '../hosts/host.ts';
@@ -126,7 +126,7 @@ export class SimOperator {
 
   #read(machine: SimMachine, script: string): string {
     const world = this.#world;
-    if ([clusterScript(), briefClusterScript(), etcdScript(), statusScript()].includes(script)) {
+    if ([clusterScript(), overviewScript(), etcdScript(), statusScript()].includes(script)) {
       useSecrets(world);
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);

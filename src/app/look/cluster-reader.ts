@@ -1,13 +1,15 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { ClusterFacts, EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { pollUntil } from '../../util/poll.ts';
 import { readinessOf } from './api-readiness.ts';
 import type { PollClock } from '../../util/poll.ts';
-import { askForCluster, askForMembers } from './observe-fleet.ts';
+import { askForMembers, askForOverview } from './observe-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
+import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import { sharedLook } from './shared-look.ts';
 
 /** Enough time for an API server to start, or for its etcd to elect a leader. */
 const PICK_DEADLINE_MS = 60_000;
@@ -38,12 +40,12 @@ export class ClusterReader {
     return this.#lanes;
   }
 
-  /** Reads the cluster from the first control plane with a complete answer. */
-  async read(signal: AbortSignal): Promise<Fact<ClusterFacts>> {
-    const fact = await askForCluster(this.#lanes, this.#fleet, signal);
+  /** Reads nodes, API servers and etcd from the first control plane with a complete answer. */
+  readonly read: (signal: AbortSignal) => Promise<Fact<ClusterOverview>> = sharedLook(async (signal) => {
+    const fact = await askForOverview(this.#lanes, this.#fleet, signal);
     if (fact.state === 'known') this.#prefer(fact.value.via);
     return fact;
-  }
+  });
 
   /** Reads only the members of etcd, which is faster. */
   members(signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {

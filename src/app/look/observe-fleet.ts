@@ -1,7 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
-import { briefClusterScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
+import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import { hostScript } from '../../facts/observe/host-script.ts';
-import { parseCluster, parseMembers } from '../../facts/observe/parse-cluster.ts';
+import { parseCluster, parseMembers, parseOverviewAnswer } from '../../facts/observe/parse-cluster.ts';
 import { parseHost } from '../../facts/observe/parse-host.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
@@ -18,6 +18,7 @@ import { firstWholeAnswer } from './first-whole-answer.ts';
 import { lookAtFleet } from './look-at-fleet.ts';
 import type { FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
+import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
@@ -71,11 +72,16 @@ function readable<T>(host: Host, parse: () => T): T {
   }
 }
 
-/** Reads the cluster from the first of these control planes with a complete answer, without the objects of add-ons. */
-export function askForCluster(lanes: readonly LaneId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
-  return firstWholeAnswer(lanes, (lane) => {
-    const host = fleet.get(lane);
-    return host === undefined ? Promise.resolve(unknown(`${lane} is not in the fleet`)) : readCluster(lane, host, signal, briefClusterScript());
+/** Reads the overview from the first of these control planes with a complete answer. */
+export function askForOverview(lanes: readonly LaneId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
+  return firstWholeAnswer(lanes, async (via) => {
+    try {
+      const answer = await fleet.get(via)?.read(overviewScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
+      const seen = answer === undefined ? unknown(`${via} is not in the fleet`) : parseOverviewAnswer(answer, via);
+      return seen.state === 'known' ? known({ ...seen.value, via }) : seen;
+    } catch (error) {
+      return unseenFact(error, signal);
+    }
   });
 }
 
@@ -94,9 +100,9 @@ export async function askForMembers(lanes: readonly LaneId[], fleet: Fleet, sign
 }
 
 /** Reads the cluster from one control plane. Unknown, with the reason, if it does not answer. */
-export async function readCluster(lane: LaneId, host: Host, signal: AbortSignal, script = clusterScript()): Promise<Fact<ClusterFacts>> {
+export async function readCluster(lane: LaneId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
-    return parseCluster(await host.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane);
+    return parseCluster(await host.read(clusterScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane);
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -72,7 +72,7 @@ export function etcdScript(): string {
   return sectionScript(etcdMemberSections(members));
 }
 
-/** `clusterScript` without the objects of add-ons. Gates use it, because they ask often. */
-export function briefClusterScript(): string {
-  return `${OWN_API_SERVER}\n${sectionScript(sections, API_ACCESS)}`;
+/** The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often. It starts no kubectl. */
+export function overviewScript(): string {
+  return sectionScript([...overviewSections(apiGet), ...etcdMemberSections(members)], API_ACCESS);
 }

@@ -15,6 +15,7 @@ import type { WorkloadJson } from '../probes/workloads.ts';
 import { workloadFact } from '../probes/workloads.ts';
 import { whyUnanswered } from '../section-script.ts';
 import { linesOf, sectionsOf } from './sections.ts';
+import type { ClusterOverview } from '../probes/cluster-overview.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -31,6 +32,15 @@ export function parseCluster(answer: string, via: LaneId): Fact<ClusterFacts> {
 /** Reads one control plane's answer to `etcdScript`. */
 export function parseMembers(answer: string, via: LaneId): Fact<readonly EtcdMemberFact[]> {
   return orUnreadable(via, () => parseEtcdMembers(sectionsOf(answer)));
+}
+
+/** Reads one control plane's answer to `overviewScript`. */
+export function parseOverviewAnswer(answer: string, via: LaneId): Fact<ClusterOverview> {
+  return orUnreadable(via, () => {
+    const sections = sectionsOf(answer);
+    const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
+    return why === undefined ? known(parseOverview(sections)) : unknown(`${via}: ${why}`);
+  });
 }
 
 function orUnreadable<T>(via: LaneId, parse: () => Fact<T>): Fact<T> {

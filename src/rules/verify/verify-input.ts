@@ -4,15 +4,17 @@ import type { Observed } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Rule } from '../rule.ts';
 import type { ExpectedCluster, ExpectedNode } from './expected-cluster.ts';
+import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 
 /** Input for the identity proof of a node. */
 export interface IdentityInput {
   readonly expected: ExpectedCluster;
-  readonly snapshot: Snapshot;
+  readonly snapshot: Pick<Snapshot, 'hosts'> & { readonly cluster: Observed<ClusterOverview> };
 }
 
 /** Input of all rules of `verify`. */
 export interface VerifyInput extends IdentityInput {
+  readonly snapshot: Snapshot;
   /** The API servers that each host reaches, by node. */
   readonly reach: Readonly<Record<string, Observed<ReachFacts>>>;
   readonly podView: Observed<PodViewFacts>;

@@ -3,7 +3,7 @@ import type { Arbitrary } from 'fast-check';
 import type { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { briefClusterScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
+import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import { statusScript } from '../../facts/observe/status-view.ts';
 import type { Host } from '../../hosts/host.ts';
 
@@ -65,7 +65,7 @@ export function hostile(host: Host, { poses, says, manner, lock, ca }: Behaviour
     if (manner === 'says no JSON') return `${EVIL}\n{{{`;
     if (manner === 'says too much') return JSON.stringify({ identity: base64(EVIL.repeat(MUCH / EVIL.length)) });
     if (script.includes('/readyz')) return poses ? 'ok' : 'no';
-    if ([clusterScript(), briefClusterScript(), etcdScript(), statusScript()].includes(script))
+    if ([clusterScript(), overviewScript(), etcdScript(), statusScript()].includes(script))
       return poses ? falseCluster(await honest().read(script, options)) : host.read(script, options);
     const answer = JSON.parse(await host.read(script, options)) as Sections;
     const lines = {

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../engine/virtual-clock.ts';
-import { briefClusterScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
+import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from '../deployment.ts';
@@ -33,7 +33,7 @@ export function breakInto(world: SimWorld, name: string, behaviour: Behaviour, {
       ? host
       : {
           ...host,
-          read: async (script, options) => ([clusterScript(), briefClusterScript(), etcdScript()].includes(script) ? encodeNoCluster('down') : host.read(script, options)),
+          read: async (script, options) => ([clusterScript(), overviewScript(), etcdScript()].includes(script) ? encodeNoCluster('down') : host.read(script, options)),
         };
   };
 }
