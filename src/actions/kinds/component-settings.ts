@@ -8,6 +8,7 @@ import { withFile, withHost } from '../predict.ts';
 import type { ComponentHealth } from './component-health.ts';
 import { healthShell } from './component-health.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
+import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 
 /** A control plane component that is healthy with the command of this manifest. If it is not, the action restores the old manifest. */
 export interface ComponentSettingsAction {
@@ -48,7 +49,10 @@ function watchShell({ component, command: words, health }: ComponentSettingsActi
 
 export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   words: ({ component, path }) => `write ${path}; the kubelet starts ${component} with it`,
-  details: ({ component, path, content, was }) => ({ file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text }, restarts: component }),
+  details: ({ component, path, content, was }) => ({
+    file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
+    restarts: component === 'etcd' ? 'etcd, kubelet' : component,
+  }),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) => {
     const fact = reading.read(fileKey(path));
@@ -62,7 +66,9 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
       ...watchShell(action),
       `${command('kw_change', action.path)} ${inputWords([action.content])}`,
       `end=$(($(date +%s) + ${HEALTHY_SECONDS}))`,
+      FREE_ETCD_SHELL,
       'until is_started && is_healthy; do',
+      ...(action.component === 'etcd' ? ['  kw_free_etcd'] : []),
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(gone | wc -l)" -ge ${MOST_ENDS} ]; then`,
       `    printf '%s\\n' ${quote(`${action.component} does not work with the new settings. kubewright restored the old ones. Its messages:`)}`,
       `    for c in $(gone | head -n 1); do crictl logs --tail 200 "$c" 2>&1 | grep -E '^[EF][0-9]{4}|"level":"(error|fatal)"|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,

@@ -1,9 +1,8 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import { runMoved } from '../testing/run-moved.ts';
 import type { KubeadmUpgradedAction } from './kubeadm-upgraded.ts';
-import { kubeadmUpgradedKind } from './kubeadm-upgraded.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -22,10 +21,11 @@ beforeEach(() => {
   for (const { name } of upgrade.pods) writeFileSync(root.at(MANIFESTS, `${name}.yaml`), `old ${name}`, { mode: 0o600 });
   root.standIn('kubeadm', `for name in etcd kube-apiserver; do echo "new $name" > ${root.at(MANIFESTS)}/$name.yaml; done`);
   root.standIn('sleep');
+  root.standIn('systemctl');
 });
 afterEach(() => root.remove());
 
-const run = () => runMoved(root, upgrade, ['/etc/kubernetes', '/etc/kubewright', '/run/kubewright']);
+const run = (action = upgrade) => runMoved(root, action, ['/etc/kubernetes', '/etc/kubewright', '/run/kubewright']);
 const manifest = (name: string): string => readFileSync(root.at(MANIFESTS, `${name}.yaml`), 'utf8').trim();
 const phases = (): readonly string[] => root.calls().flatMap((call) => (call.startsWith('kubeadm') ? [/--skip-phases=(\S+)/.exec(call)?.[1] ?? ''] : []));
 
@@ -39,16 +39,40 @@ it('changes what all nodes share only after the new static pods work', () => {
 it('restores the old API server if the new one ends again and again, although kubeadm succeeds', () => {
   const works = `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`;
   root.standIn('kubectl', `[ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
-  root.standIn('crictl', `case "$*" in *json*) echo '  "attempt": 3' ;; logs*) echo 'Error: unknown flag: --x' ;; *) echo c1 ;; esac`);
+  root.standIn('crictl', `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *) [ ! -e ${root.at('asked')} ] || echo c$$ ;; esac`);
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1 with v1\.37\.2.*\n.*unknown flag: --x/)]);
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'old kube-apiserver']);
   expect(phases()).toHaveLength(1);
 });
 
+it('does not wait for kubeadm while the new API server cannot start, and leaves no copy of etcd', () => {
+  const copy = root.at('/etc/kubernetes/tmp/kubeadm-backup-etcd');
+  root.standIn('kubeadm', `echo new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; mkdir -p ${copy}; exec /bin/sleep 50`);
+  root.standIn('kubectl');
+  root.standIn('crictl', `case "$*" in inspect*) echo 'StartError exec format error' ;; logs*) ;; *) [ ! -e ${copy} ] && [ "$4" != -l ] || echo c$$ ;; esac`);
+  const began = performance.now();
+  const { exitCode, output } = run();
+  expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1.*\n.*exec format error/)]);
+  expect([manifest('kube-apiserver'), existsSync(copy)]).toEqual(['old kube-apiserver', false]);
+  expect(performance.now() - began).toBeLessThan(40_000);
+});
+
+it('waits for a component whose containers ended before this run', () => {
+  root.standIn('kubectl', `[ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 1; }\necho '"gitVersion": "v1.37.2"'`);
+  root.standIn('crictl', `case "$*" in *json*) echo '  "attempt": 3' ;; *) printf 'c1\\nc2\\nc3\\n' ;; esac`);
+  expect(run()).toMatchObject({ exitCode: 0 });
+});
+
 it("removes the copies of etcd's data before the proof, which may fail", () => {
-  const { shell } = kubeadmUpgradedKind.script(upgrade);
-  const lines = ['kubeadm upgrade apply', 'rm -rf /etc/kubernetes/tmp/kubeadm-*', 'is_ready()'].map((words) => shell.indexOf(words));
-  expect(lines).not.toContain(-1);
-  expect(lines).toEqual(lines.toSorted((a, b) => a - b));
+  const copy = root.at('/etc/kubernetes/tmp/kubeadm-backup-etcd');
+  root.standIn('kubeadm', `mkdir -p ${copy}`);
+  root.standIn('kubectl', `[ ! -e ${copy} ] || touch ${root.at('seen')}; echo '"gitVersion": "v1.37.2"'`);
+  expect([run().exitCode, existsSync(root.at('seen')), existsSync(copy)]).toEqual([0, false, false]);
+});
+
+it('renews the certificates of an etcd that keeps running', () => {
+  root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
+  expect(run({ ...upgrade, keepsEtcd: true })).toMatchObject({ exitCode: 0 });
+  expect(root.calls().filter((call) => /certs renew|^systemctl/.test(call))).toEqual(['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`));
 });

@@ -1,5 +1,4 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
-import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import { KUBELET_CONFIG, KUBERNETES_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { configuredVersionKey, podImageKey, withConfiguredVersion } from '../../facts/node-versions.ts';
 import type { Content } from '../../plan/plan.ts';
@@ -8,16 +7,11 @@ import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
-import type { ComponentHealth } from './component-health.ts';
-import { askComponent, healthShell } from './component-health.ts';
+import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
-
-/** A static pod of a control plane after the upgrade. */
-export interface UpgradedPod {
-  readonly name: (typeof CONTROL_PLANE_COMPONENTS)[number];
-  readonly image: string;
-  readonly health: ComponentHealth;
-}
+import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
+import type { UpgradedPod } from './upgrade-proof-shell.ts';
+import { READY_SECONDS, proofShell, watchShell } from './upgrade-proof-shell.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
@@ -28,12 +22,12 @@ export interface KubeadmUpgradedAction {
   /** This control plane comes first. kubeadm then also changes the version that it keeps for the cluster. */
   readonly isFirst: boolean;
   readonly pods: readonly UpgradedPod[];
+  /** etcd has its version already, and keeps running. The configuration must say so too. */
+  readonly keepsEtcd?: true;
   /** An UpgradeConfiguration. */
   readonly config: Content;
 }
 
-/** A new API server reads all objects before it is ready. */
-export const READY_SECONDS = 180;
 /** kubeadm waits up to 5 minutes for each static pod, and as long again if it puts the old ones back. */
 const MOST_SECONDS = 3000;
 
@@ -66,37 +60,18 @@ const writeConfig = (config: Content): string => `(umask 077; cat ${inputWords(c
 
 function kubeadmShell(action: Pick<KubeadmUpgradedAction, 'isFirst'>, skipped: readonly string[] = []): string {
   const skip = skipped.length === 0 ? '' : ` --skip-phases=${skipped.join(',')}`;
-  // The copies must be gone before a proof, which may fail or be cut off.
-  return `${CLEAN_ENVIRONMENT} kubeadm ${verb(action)} --config "$KW_IN/kubeadm.yaml"${skip}\n${REMOVE_COPIES}`;
+  return `${CLEAN_ENVIRONMENT} kubeadm ${verb(action)} --config "$KW_IN/kubeadm.yaml"${skip}`;
 }
 
 /** Shell that runs `kubeadm upgrade` on a worker. */
 export function upgradeShell(config: Content): string {
-  return `${writeConfig(config)}\n${kubeadmShell({ isFirst: false })}`;
-}
-
-/** From this restart on, a component counts as one that does not start. */
-const MOST_RESTARTS = 3;
-
-/**
- * Defines `kw_works`: proves that the components work, and that the process of the API server has the new version. An annotation or a manifest would not show it. `$failed` is the
- * component that does not work.
- */
-export function proofShell({ version, pods }: Pick<KubeadmUpgradedAction, 'version' | 'pods'>): string {
-  const server = pods.find(({ name }) => name === 'kube-apiserver')?.health.server ?? '';
-  return [
-    `kw_restarts() { crictl ps -a -l --name "^$failed\\$" -o json 2> /dev/null | sed -n 's/.*"attempt": *\\([0-9]*\\).*/\\1/p' | head -n 1; }`,
-    `kw_settles() { end=$(($(date +%s) + ${READY_SECONDS})); until "$1"; do if [ "$(date +%s)" -ge "$end" ] || [ "$(kw_restarts)" -ge ${MOST_RESTARTS} ] 2> /dev/null; then return 1; fi; sleep 1; done; }`,
-    `is_new() { ${askComponent({ server, path: '/version' })} 2>/dev/null | grep -F gitVersion | grep -qF ${quote(`"${version}"`)}; }`,
-    'kw_works() {',
-    ...pods.map(({ name, health }) => `  failed=${name}; is_ready() { ${healthShell(health)}; }; kw_settles is_ready || return 1`),
-    '  failed=kube-apiserver; kw_settles is_new',
-    '}',
-  ].join('\n');
+  return `${writeConfig(config)}\n${kubeadmShell({ isFirst: false })}\n${REMOVE_COPIES}`;
 }
 
 /** The data of etcd has the new format, so its old version could not read it. */
 const restored = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
+
+const changed = ({ pods, keepsEtcd }: KubeadmUpgradedAction): readonly UpgradedPod[] => (keepsEtcd === true ? restored(pods) : pods);
 
 const KEPT = '"$KW_IN/manifests"';
 
@@ -111,11 +86,30 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
   const server = restored(pods).find(({ name }) => name === 'kube-apiserver')?.health;
   return [
     `printf '%s does not work on %s with %s. kubewright restores the old static pods, except etcd. Its messages:\\n' "$failed" ${quote(node)} ${version}`,
-    `for c in $(crictl ps -a -q -l --name "^$failed\\$"); do crictl logs --tail 200 "$c" 2>&1 | grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
+    `for c in $(crictl ps -a -q -l --name "^$failed\\$"); do { crictl inspect -o go-template --template '{{.status.reason}} {{.status.message}}' "$c" | grep StartError || :; crictl logs --tail 200 "$c"; } 2>&1 | grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
     `for f in ${KEPT}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; cp -p "$f" "$to.\${f##*/}.kubewright-new"; mv -f "$to.\${f##*/}.kubewright-new" "$to\${f##*/}"; done`,
     ...(server === undefined ? [] : [`is_ready() { ${healthShell(server)}; }; kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`]),
     'exit 1',
   ].join('\n  ');
+}
+
+/** kubeadm renews the certificates of etcd only together with its pod (kubeadm 2989). etcd reads them again for each connection. */
+const RENEW_ETCD = `for name in server peer healthcheck-client; do ${CLEAN_ENVIRONMENT} kubeadm certs renew "etcd-$name" > /dev/null; done`;
+
+/** Lets kubeadm replace the static pods, and watches it. kubeadm would wait five minutes for an API server that does not start, and would not report why. */
+function podsShell(action: KubeadmUpgradedAction): string {
+  const servers = action.pods.filter(({ name }) => name === 'kube-apiserver');
+  return [
+    FREE_ETCD_SHELL,
+    `${kubeadmShell(action, [...OF_NODE, ...(action.isFirst ? OF_CLUSTER : [])])} &`,
+    'upgrader=$!',
+    'while kill -0 "$upgrader" 2> /dev/null; do',
+    ...(action.keepsEtcd === true ? [] : ['  kw_free_etcd']),
+    ...servers.map((pod) => `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi`),
+    '  sleep 1',
+    'done',
+    'wait "$upgrader"',
+  ].join('\n');
 }
 
 export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
@@ -123,7 +117,9 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   details: (action) => ({
     command: `kubeadm ${verb(action)} --config kubeadm.yaml`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: action.config },
-    restarts: action.pods.map(({ name }) => name).join(', '),
+    restarts: changed(action)
+      .map(({ name }) => name)
+      .join(', '),
   }),
   probes: ({ pods }) => pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true })),
   progress: ({ version, isFirst, pods }, reading) => {
@@ -140,17 +136,22 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       PATCHES_SHELL,
       writeConfig(action.config),
       keepShell(action.pods),
-      kubeadmShell(action, [...OF_NODE, ...(action.isFirst ? OF_CLUSTER : [])]),
       proofShell(action),
-      `kw_works || {\n  ${restoreShell(action)}\n}`,
+      `kw_restore() {\n  ${restoreShell(action)}\n}`,
+      ...(action.keepsEtcd === true ? [RENEW_ETCD] : []),
+      podsShell(action),
+      // The copies must be gone before the proof, which may fail or be cut off.
+      REMOVE_COPIES,
+      'kw_works || kw_restore',
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, OF_PODS),
-      `rm -rf ${UPGRADE_PATCHES}`,
+      `${REMOVE_COPIES} ${UPGRADE_PATCHES}`,
     ].join('\n'),
     inputs: inputsOf(action.config),
   }),
-  predict: ({ version, isFirst, pods }, view) => {
-    const paths = [KUBELET_CONFIG, ...pods.map(({ name }) => manifestPath(name))];
+  predict: (action, view) => {
+    const { version, isFirst } = action;
+    const paths = [KUBELET_CONFIG, ...changed(action).map(({ name }) => manifestPath(name))];
     const after = withHost(view, ({ files }) => ({ files: writtenAgain(paths, files) }));
     return isFirst ? withCluster(after, (cluster) => withConfiguredVersion(cluster, version)) : after;
   },

@@ -1,6 +1,6 @@
 import { command, quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
-import { READY_SECONDS, proofShell } from './kubeadm-upgraded.ts';
+import { READY_SECONDS, proofShell } from './upgrade-proof-shell.ts';
 import type { KubeadmUpgradedAction } from './kubeadm-upgraded.ts';
 
 /** Proves that a control plane works that an earlier run has upgraded. That run may have died before its proof, or the proof may have failed. */

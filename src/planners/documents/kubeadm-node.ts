@@ -74,8 +74,14 @@ export function joinConfiguration(context: NodeContext, facts: HostTraits): obje
 }
 
 /** For `kubeadm upgrade apply` and `kubeadm upgrade node`. The add-ons have a step of their own, after all control planes. */
-export function upgradeConfiguration({ wide, node }: NodeContext, facts: HostTraits): object {
+export function upgradeConfiguration({ wide, node }: NodeContext, facts: HostTraits, { keepsEtcd }: { readonly keepsEtcd: boolean }): object {
   const directory = node.role === 'control-plane' ? UPGRADE_PATCHES : PATCHES_DIR;
-  const shared = { ignorePreflightErrors: ignoredPreflightErrors(facts), imagePullPolicy: 'Never', patches: { directory }, skipPhases: ['addon'] };
+  const shared = {
+    ignorePreflightErrors: ignoredPreflightErrors(facts),
+    imagePullPolicy: 'Never',
+    patches: { directory },
+    skipPhases: ['addon'],
+    ...(keepsEtcd && { etcdUpgrade: false }),
+  };
   return { apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', apply: { kubernetesVersion: `v${wide.kubernetesVersion}`, ...shared }, node: shared };
 }

@@ -1,4 +1,4 @@
-import type { UpgradedPod } from '../../actions/kinds/kubeadm-upgraded.ts';
+import type { UpgradedPod } from '../../actions/kinds/upgrade-proof-shell.ts';
 import { configuredVersionKey, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
@@ -30,6 +30,7 @@ interface ControlPlaneTurn {
 export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns, gates, isFirst }: ControlPlaneTurn): void {
   const { board, wide } = scene;
   const version = `v${wide.kubernetesVersion}`;
+  const keepsEtcd = board.read(laneOfNode(context), podImageKey('etcd')) === scene.release.images.etcd;
   turns.require({
     id: upgradeStep(context.node.name),
     title: `upgrade the control plane to ${version}`,
@@ -42,7 +43,8 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
         version,
         isFirst: isFirst && board.read(undefined, configuredVersionKey) !== version,
         pods: upgradedPods(scene, context),
-        config: upgradeContent(scene, context),
+        ...(keepsEtcd && { keepsEtcd }),
+        config: upgradeContent(scene, context, { keepsEtcd }),
       }),
       servingProof(context),
     ],
@@ -73,7 +75,7 @@ export function proveAgain(scene: Scene, context: NodeContext, turns: Turns): vo
   });
 }
 
-export function upgradeContent(scene: Scene, context: NodeContext): Content {
+export function upgradeContent(scene: Scene, context: NodeContext, how = { keepsEtcd: false }): Content {
   const traits = traitsOf(scene, context);
-  return scene.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits)));
+  return scene.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, how)));
 }
