@@ -32,7 +32,8 @@ each() {
 
 prepare() {
   tar -C "$work/tree/$1" --owner=0 --group=0 -chf - . | on "$1" 'tar -C / --no-overwrite-dir -xf - && sysctl -q -p /etc/sysctl.d/90-kubewright.conf && systemctl daemon-reload &&
-    systemctl enable -q containerd kubelet kubewright-api-proxy && systemctl restart containerd'
+    systemctl enable -q containerd kubelet kubewright-api-proxy kubewright-shutdown && systemctl restart containerd kubewright-shutdown &&
+    { [ ! -e /etc/systemd/system/kubewright-kubelet-approver.service ] || systemctl enable -q --now kubewright-kubelet-approver; }'
   while read -r archive; do on "$1" 'ctr -n k8s.io images import --local - > /dev/null' < "$archive"; done < "$work/images/$(sed -n "s/^$1 //p" "$work/hosts")"
 }
 

@@ -1,8 +1,9 @@
-// Measures kubewright and writes the results to bench/results/. Arguments name the measurements. Default: all. `floor`, `nodes` and `upgrade` create their own labs.
+// Measures kubewright and writes the results to bench/results/. Arguments name the measurements. Default: all. `floor`, `lab-sizes`, `nodes` and `upgrade` create their own labs.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { measureFloor } from './bench/floor.ts';
+import { measureLabSizes } from './bench/lab-sizes.ts';
 import { measureNodes } from './bench/nodes.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
@@ -14,6 +15,7 @@ const measurements: Readonly<Record<string, () => Promise<object>>> = {
   'plan-size': measurePlanSizes,
   sharing: measureSharing,
   floor: measureFloor,
+  'lab-sizes': measureLabSizes,
   nodes: measureNodes,
   upgrade: measureUpgrade,
 };

@@ -36,7 +36,7 @@ export async function measureFloor(): Promise<object> {
       let applyMemoryMb = 0;
       const applySeconds = await onBareMachines(join(directory, `${round}-apply`), async (work) => {
         const ran = runTimed(TOOL, ['apply', '-f', join(work, CLUSTER_FILE), '--yes', '--no-verify']);
-        const [seconds, memoryMb] = await Promise.all([ran.seconds, ran.memoryMb]);
+        const [seconds, memoryMb] = await Promise.all([ran.seconds, ran.watchMb()]);
         applyMemoryMb = memoryMb;
         return seconds;
       });

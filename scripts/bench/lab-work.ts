@@ -2,8 +2,12 @@ import { runProgram } from '../../src/process/run-program.ts';
 
 const TOOL = 'bin/kubewright';
 
+/** Flags of API servers. Without them, open watches keep an API server for half a minute. */
+export const QUICK_END = { 'shutdown-send-retry-after': 'true', 'shutdown-delay-duration': '5s' };
+
 export interface LabHost {
   readonly name: string;
+  readonly address: string;
   readonly role: 'control-plane' | 'worker';
 }
 
@@ -15,7 +19,7 @@ export async function labHosts(lab: string, directory: string): Promise<{ readon
   const setting = (name: string): string => new RegExp(`${name}: (\\S+)`).exec(file)?.[1] ?? '';
   const common = `Host *\n  User root\n  IdentityFile ${setting('identityFile')}\n  UserKnownHostsFile ${setting('knownHostsFile')}\n  StrictHostKeyChecking yes\n  BatchMode yes\n  LogLevel ERROR\n`;
   return {
-    hosts: machines.map(({ name }) => ({ name, role: name.startsWith('cp-') ? 'control-plane' : 'worker' })),
+    hosts: machines.map(({ name, address }) => ({ name, address, role: name.startsWith('cp-') ? 'control-plane' : 'worker' })),
     sshConfig: `${machines.map(({ name, address }) => `Host ${name}\n  HostName ${address}\n`).join('')}${common}  ControlMaster auto\n  ControlPath ${directory}/%n\n  ControlPersist 60\n`,
   };
 }

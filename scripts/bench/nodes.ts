@@ -7,6 +7,7 @@ import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { READY_STEP } from '../../src/planners/addons/plan-addons.ts';
 import { round1 } from './run-timed.ts';
+import { QUICK_END } from './lab-work.ts';
 
 const LAB = 'kwchanges';
 const SUBNET = '10.88.238.0/24';
@@ -14,8 +15,6 @@ const ROUNDS = 3;
 const TOOL = 'bin/kubewright';
 const WORKER = 'w-2';
 const CONTROL_PLANE = 'cp-1';
-/** Without these, open watches keep an API server for half a minute. */
-const QUICK_END = { 'shutdown-send-retry-after': 'true', 'shutdown-delay-duration': '5s' };
 
 interface Applied {
   readonly seconds: number;

@@ -2,7 +2,8 @@ import { readFile, readdir } from 'node:fs/promises';
 import { pollUntil } from '../../src/util/poll.ts';
 
 const PAGE_KIB = 4;
-const LOOK_EVERY_MS = 200;
+/** A look reads all processes of the lab machines too. */
+const LOOK_EVERY_MS = 2000;
 const WATCHED_AT_MOST_MS = 1_800_000;
 const KIB_PER_MB = 1_000_000 / 1024;
 

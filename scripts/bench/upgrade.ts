@@ -1,10 +1,11 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import { labHosts } from './lab-work.ts';
+import { QUICK_END, labHosts } from './lab-work.ts';
 import { middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
 
@@ -62,13 +63,14 @@ async function onNewCluster(work: string, upgrade: (work: string) => Promise<num
   await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '3', '--workers', '2']);
   await mkdir(work, { recursive: true, mode: 0o700 });
   await writeClusterFile(work, FROM);
-  await runTimed(TOOL, ['apply', '-f', fileIn(work), '--yes']).seconds;
+  await runTimed(TOOL, ['apply', '-f', fileIn(work), '--yes', '--no-verify']).seconds;
   return round1(await upgrade(work));
 }
 
 async function writeClusterFile(work: string, version: string): Promise<void> {
   const { stdout } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB]);
-  await writeFile(fileIn(work), stdout.replace(/(\n {2}kubernetes:\n {4}version: ).*/, `$1${version}`));
+  const whole = z.looseObject({ spec: z.looseObject({}) }).parse(parse(stdout));
+  await writeFile(fileIn(work), stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, controlPlane: { apiServer: { extraArgs: QUICK_END } } } }));
 }
 
 /** Prepares the input for `bench/upgrade.sh`. */

@@ -37,6 +37,11 @@ const upgradeFigures = z.object({
   medianSeconds: z.object({ script: z.number(), apply: z.number() }),
   ratio: z.number(),
 });
+const sizeFigures = z.object({
+  clusters: z.array(
+    z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), processorSeconds: z.number(), verifySeconds: z.number(), sentMB: z.number() }),
+  ),
+});
 const planFigures = z.object({ nodes: z.record(z.string(), z.object({ wallMs: z.number(), cpuMs: z.number() })) });
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number(), filesMB: z.number(), uploads: z.number() })) });
 const startFigures = z.object({ medianMs: z.record(z.string(), z.number()) });
@@ -49,6 +54,7 @@ export function performancePage(): string {
       'Generated from `bench/results/` by `make generate`: do not edit. Measured on one host with two processors, which also ran the lab machines. The ratios mean more than the seconds.',
       section('floor', 'make bench', floorFigures, floorText),
       section('deployment', 'make soak', deploymentFigures, deploymentText),
+      section('lab-sizes', 'make bench', sizeFigures, sizesText),
       section('nodes', 'make bench', nodeFigures, nodesText),
       section('upgrade', 'make bench', upgradeFigures, upgradeText),
       section('sharing', 'make bench', sharingFigures, sharingText),
@@ -95,6 +101,20 @@ function deploymentText({ applySeconds, verifySeconds, applyWithoutChangeSeconds
       ['machine', 'round trips', 'sent', 'received'],
       traffic.map(({ host, roundTrips, sent, received }) => [host, String(roundTrips), sent, received]),
     ),
+  ];
+}
+
+function sizesText({ clusters }: z.infer<typeof sizeFigures>): readonly [string, ...string[]] {
+  const rows = clusters.map(({ workers, megabits, applySeconds, processorSeconds, verifySeconds, sentMB }) => [
+    `3+${workers}`,
+    megabits === undefined ? 'no limit' : `${megabits} Mbit/s`,
+    ...[applySeconds, processorSeconds, verifySeconds].map(seconds),
+    `${sentMB} MB`,
+  ]);
+  return [
+    'More nodes, and a slow line',
+    'One `apply --no-verify` on bare lab machines, then `verify`. The bytes are counted on the network interface of the workstation. The processor time is that of the whole host during `apply`.',
+    markdownTable(['control planes + workers', 'uplink', 'apply', 'processor time', 'verify', 'sent'], rows),
   ];
 }
 

@@ -1,10 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { bridgeAlias } from '../../src/lab/lab-names.ts';
-import { runProgram } from '../../src/process/run-program.ts';
+import { uplinkOf } from '../../scripts/bench/uplink.ts';
 import { pollUntil } from '../../src/util/poll.ts';
-import { keepFigures } from '../lab-support/figures.ts';
 import type { Ended } from '../lab-support/kubewright.ts';
 import { kubewright, mustKubewright, startKubewright } from '../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../lab-support/on-machine.ts';
@@ -12,7 +9,6 @@ import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { SHARING_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
-const MB = 1_000_000;
 const SHARE = '/run/kubewright-share';
 /** What sharing leaves on a machine, if it leaves anything. */
 const LEFT = `ls -d ${SHARE} /run/kubewright/share /run/systemd/system/kubewright-share* /var/tmp/systemd-private-kubewright-* 2> /dev/null
@@ -21,35 +17,17 @@ systemctl list-units --all --plain --no-legend 'kubewright-share*' | cut -d' ' -
 const WRONG = `cd /usr/local/lib/kubewright/store && for file in */*; do [ "$(sha256sum < "$file" | cut -d' ' -f1)" = "\${file%%/*}" ] || echo "$file"; done`;
 const SETTLED_MS = 60_000;
 
-/** The uplink of the workstation: packets between machines pass the bridge, but do not leave by it. */
-async function uplinkOf(lab: string): Promise<string> {
-  const { stdout } = await runProgram('ip', ['-json', 'link', 'show', 'type', 'bridge']);
-  const links = JSON.parse(stdout) as readonly { readonly ifname: string; readonly ifalias?: string }[];
-  const found = links.find(({ ifalias }) => ifalias === bridgeAlias(lab));
-  if (found === undefined) throw new Error(`lab ${lab} has no bridge`);
-  return found.ifname;
-}
-
-const sentBy = (link: string): number => Number(readFileSync(`/sys/class/net/${link}/statistics/tx_bytes`, 'utf8'));
-const limit = (link: string): Promise<unknown> => runProgram('tc', ['qdisc', 'add', 'dev', link, 'root', 'tbf', 'rate', '100mbit', 'burst', '256kb', 'latency', '100ms']);
-
 describe('nodes that share files', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
-  const figures: Record<string, unknown> = {};
   let machines: readonly Machine[] = [];
-  let uplink = '';
 
   beforeAll(() => mustKubewright(['artifacts', 'ensure', '--source', 'go']));
   beforeEach(async () => {
     await clearLab(SHARING_LAB);
     machines = await raiseLab(SHARING_LAB);
-    uplink = await uplinkOf(SHARING_LAB.name);
     await writeClusterFile(SHARING_LAB.name, clusterFile);
   });
-  afterAll(async () => {
-    if (figures['limited'] !== undefined) keepFigures('sharing-lab', figures);
-    await clearLab(SHARING_LAB);
-  });
+  afterAll(() => clearLab(SHARING_LAB));
 
   const apply = (): Promise<Ended> => kubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
   const cleanEverywhere = (): Promise<true> =>
@@ -58,31 +36,8 @@ describe('nodes that share files', () => {
       deadlineMs: SETTLED_MS,
     });
 
-  /** Deploys on bare machines. Gives the seconds to a verified cluster, and the bytes that left the workstation. */
-  async function deploy(name: string): Promise<number> {
-    const before = sentBy(uplink);
-    const { exitCode, stdout, stderr, seconds } = await apply();
-    const sentMB = Math.round((sentBy(uplink) - before) / MB);
-    figures[name] = { seconds: Math.round(seconds), sentMB };
-    console.log(name, JSON.stringify(figures[name]), `${stderr}\n${stdout.slice(-1500)}`);
-    expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);
-    expect(stderr).not.toContain('could not download files from other nodes');
-    expect(sentMB).toBeLessThan(350);
-    await cleanEverywhere();
-    return seconds;
-  }
-
-  it('get a cluster over 100 Mbit/s within a minute of the time over loopback', async () => {
-    const free = await deploy('loopback');
-    await clearLab(SHARING_LAB);
-    machines = await raiseLab(SHARING_LAB);
-    uplink = await uplinkOf(SHARING_LAB.name);
-    await limit(uplink);
-    expect((await deploy('limited')) - free).toBeLessThan(60);
-  });
-
   it('finish although one sends wrong bytes, one hangs and one dies while it serves', async () => {
-    await limit(uplink);
+    await (await uplinkOf(SHARING_LAB.name)).limit(100);
     const machine = (name: string): Machine => machines.find((each) => each.name === name)!;
     const { ended } = startKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
     const copyOn = (name: string): Promise<unknown> =>
@@ -94,12 +49,21 @@ describe('nodes that share files', () => {
     await copyOn('cp-1');
     await read(machine('cp-1'), spoil);
     await read(machine('cp-2'), `until [ -e ${SHARE}/server ]; do sleep 0.1; done; echo 'sleep 600' > ${SHARE}/server`);
-    await copyOn('w-3');
-    await mustKubewright(['lab', 'cut', `${SHARING_LAB.name}/w-3`]);
+    // These send only a part, so that the first one that is asked still serves when it loses its power.
+    const slow = `until [ -e ${SHARE}/server ]; do sleep 0.1; done; cp ${SHARE}/server /root/server; sed -i 's|^exec cat \\(.*\\)|head -c 1000 \\1; exec sleep 599|' ${SHARE}/server`;
+    const workers = machines.filter(({ role }) => role === 'worker');
+    await askEach(workers, (each) => read(each, slow));
+    const serving = async () => [...(await askEach(workers, (each) => ask(each, "pgrep -xf 'sleep 599'")))].find(([, { exitCode }]) => exitCode === 0)?.[0];
+    const victim = await pollUntil(serving, { what: 'a worker to serve another node', deadlineMs: 300_000 });
+    await mustKubewright(['lab', 'cut', `${SHARING_LAB.name}/${victim}`]);
+    const others = machines.filter(({ name }) => name !== victim);
+    await askEach(others, (each) => read(each, `[ ! -e /root/server ] || cat /root/server > ${SHARE}/server`));
     const first = await ended;
     console.log(first.stderr, first.stdout.slice(-1500));
     expect(first.stderr).toContain('cp-1 sent wrong bytes to ');
-    await mustKubewright(['lab', 'start', `${SHARING_LAB.name}/w-3`]);
+    const joined = await read(machine('cp-1'), 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -o name');
+    expect(joined).toBe(others.map(({ name }) => `node/${name}\n`).join(''));
+    await mustKubewright(['lab', 'start', `${SHARING_LAB.name}/${victim}`]);
     const { exitCode, stdout, stderr } = await apply();
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);
     expect([...(await askEach(machines, (each) => read(each, WRONG))).values()].join('')).toBe('');

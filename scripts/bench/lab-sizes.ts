@@ -1,0 +1,52 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cpus, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { labRequirements } from '../../src/lab/lab-requirements.ts';
+import { runProgram } from '../../src/process/run-program.ts';
+import { round1, runTimed } from './run-timed.ts';
+import { uplinkOf } from './uplink.ts';
+
+const LAB = 'kwsizes';
+const SUBNET = '10.88.211.0/24';
+const TOOL = 'bin/kubewright';
+
+interface Size {
+  readonly workers: number;
+  /** Speed of the uplink. Default: no limit. */
+  readonly megabits?: number;
+}
+
+const SIZES: readonly Size[] = [{ workers: 1 }, { workers: 3 }, { workers: 3, megabits: 100 }, { workers: 9 }, { workers: 10 }];
+
+/** Deploys and verifies clusters of several sizes, and counts the bytes on the uplink. If no lab can be created, returns the reason. */
+export async function measureLabSizes(): Promise<object> {
+  const { problems } = await labRequirements();
+  if (problems.length > 0) return { notMeasured: `it needs a lab: ${problems.join('; ')}` };
+  const directory = await mkdtemp(join(tmpdir(), 'kubewright-sizes-'));
+  try {
+    const clusters: object[] = [];
+    for (const size of SIZES) {
+      clusters.push({ ...size, ...(await deploy(size, join(directory, 'cluster.yaml'))) });
+      console.log(JSON.stringify(clusters.at(-1)));
+    }
+    return { clusters };
+  } finally {
+    await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+const busySeconds = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+
+async function deploy({ workers, megabits }: Size, file: string): Promise<object> {
+  await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
+  await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '3', '--workers', String(workers)]);
+  await writeFile(file, (await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB])).stdout);
+  const uplink = await uplinkOf(LAB);
+  if (megabits !== undefined) await uplink.limit(megabits);
+  const before = { sentBytes: uplink.sentBytes(), busySeconds: busySeconds() };
+  const applySeconds = round1(await runTimed(TOOL, ['apply', '-f', file, '--yes', '--no-verify']).seconds);
+  const processorSeconds = round1(busySeconds() - before.busySeconds);
+  const verifySeconds = round1(await runTimed(TOOL, ['verify', '-f', file]).seconds);
+  return { applySeconds, processorSeconds, verifySeconds, sentMB: round1((uplink.sentBytes() - before.sentBytes) / 1e6) };
+}

@@ -1,0 +1,21 @@
+import { readFileSync } from 'node:fs';
+import { bridgeAlias } from '../../src/lab/lab-names.ts';
+import { runProgram } from '../../src/process/run-program.ts';
+
+/** The workstation's line to the machines of a lab. */
+export interface Uplink {
+  readonly sentBytes: () => number;
+  readonly limit: (megabits: number) => Promise<unknown>;
+}
+
+/** The bridge of the lab is the uplink: packets between machines pass it, but do not leave by it. */
+export async function uplinkOf(lab: string): Promise<Uplink> {
+  const { stdout } = await runProgram('ip', ['-json', 'link', 'show', 'type', 'bridge']);
+  const links = JSON.parse(stdout) as readonly { readonly ifname: string; readonly ifalias?: string }[];
+  const link = links.find(({ ifalias }) => ifalias === bridgeAlias(lab))?.ifname;
+  if (link === undefined) throw new Error(`lab ${lab} has no bridge`);
+  return {
+    sentBytes: () => Number(readFileSync(`/sys/class/net/${link}/statistics/tx_bytes`, 'utf8')),
+    limit: (megabits) => runProgram('tc', ['qdisc', 'add', 'dev', link, 'root', 'tbf', 'rate', `${megabits}mbit`, 'burst', '256kb', 'latency', '100ms']),
+  };
+}
