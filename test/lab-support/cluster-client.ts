@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
+import type { KnownVersion } from '../../src/catalogue/catalogue.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
@@ -16,6 +17,7 @@ const FOLDER = '/opt/kubewright-client';
 const PORT = 8080;
 /** The servers keep answering for this long after they were asked to end. */
 const SERVES_ON_SECONDS = 5;
+const CLIENT = { app: 'client' };
 const WEB = { app: 'web' };
 
 export type ClientKind = 'dns' | 'http' | 'api';
@@ -34,7 +36,7 @@ export interface ClientReport {
 }
 
 /** Builds the client and starts it on a machine, with an HTTP service of two replicas. Their disruption budget allows one of them to leave. */
-export async function startClient(operator: OperatorKubectl, { name }: Machine, machines: readonly Machine[]): Promise<void> {
+export async function startClient(operator: OperatorKubectl, { name }: Machine, machines: readonly Machine[], version: KnownVersion = defaultVersion): Promise<void> {
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
   await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], { env: { ...process.env, CGO_ENABLED: '0' } });
@@ -42,10 +44,10 @@ export async function startClient(operator: OperatorKubectl, { name }: Machine, 
   const machine = machines.find((each) => each.name === name)!;
   await read(machine, `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`);
   const file = `${operator.kubeconfig}.client.json`;
-  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(name) }));
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(name, version) }));
   await kubectl(operator, 'apply', '--filename', file);
   await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'deployment/web', '--timeout=120s');
-  await kubectl(operator, '--namespace', NAMESPACE, 'wait', '--for=condition=Ready', 'pod/client', '--timeout=120s');
+  await kubectl(operator, '--namespace', NAMESPACE, 'rollout', 'status', 'daemonset/client', '--timeout=120s');
 }
 
 interface Watched {
@@ -76,13 +78,25 @@ export async function deployWithClient(lab: TestLab, directory: string): Promise
 
 /** What the client saw since it started. */
 export async function reportOfClient(operator: OperatorKubectl): Promise<ClientReport> {
-  const lines = (await kubectl(operator, '--namespace', NAMESPACE, 'logs', 'client')).split('\n').filter((line) => line.startsWith('{'));
+  const restarts = await kubectl(
+    operator,
+    '--namespace',
+    NAMESPACE,
+    'get',
+    'pods',
+    '--selector',
+    'app=client',
+    '-o',
+    'jsonpath={.items[*].status.containerStatuses[*].restartCount}',
+  );
+  if (restarts !== '0') throw new Error(`the client has restarted ${restarts} times, so its log lacks requests`);
+  const lines = (await kubectl(operator, '--namespace', NAMESPACE, 'logs', 'daemonset/client')).split('\n').filter((line) => line.startsWith('{'));
   const said = lines.map((line) => JSON.parse(line) as ClientFailure & { readonly counts?: ClientReport['counts'] });
   return { counts: said.findLast(({ counts }) => counts !== undefined)?.counts ?? { dns: 0, http: 0, api: 0 }, failures: said.filter(({ counts }) => counts === undefined) };
 }
 
-function objects(node: string): readonly object[] {
-  const image = release(defaultVersion).images.agnhost;
+function objects(node: string, version: KnownVersion): readonly object[] {
+  const image = release(version).images.agnhost;
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
     terminationGracePeriodSeconds: 30,
@@ -97,9 +111,8 @@ function objects(node: string): readonly object[] {
     ],
   };
   const client = {
-    nodeName: node,
+    nodeSelector: { 'kubernetes.io/hostname': node },
     tolerations: [{ operator: 'Exists' }],
-    restartPolicy: 'Never',
     containers: [
       {
         name: 'client',
@@ -128,6 +141,12 @@ function objects(node: string): readonly object[] {
       metadata: metadata('web'),
       spec: { replicas: 2, selector: { matchLabels: WEB }, template: { metadata: { labels: WEB }, spec: web } },
     },
-    { apiVersion: 'v1', kind: 'Pod', metadata: metadata('client'), spec: client },
+    // A drain leaves the pod of a DaemonSet where it is.
+    {
+      apiVersion: 'apps/v1',
+      kind: 'DaemonSet',
+      metadata: metadata('client'),
+      spec: { selector: { matchLabels: CLIENT }, template: { metadata: { labels: CLIENT }, spec: client } },
+    },
   ];
 }

@@ -70,17 +70,15 @@ export const SETTINGS_LAB: TestLab = { name: 'kwsettings', subnet: '10.88.248.0/
 
 /** For an upgrade to the next minor version. */
 export const UPGRADE_LAB: TestLab = { name: 'kwupgrade', subnet: '10.88.251.0/24', controlPlanes: 3, workers: 2 };
-/** For an upgrade to a version that does not start. */
-export const FAILED_UPGRADE_LAB: TestLab = { name: 'kwfailup', subnet: '10.88.233.0/24', controlPlanes: 3, workers: 0 };
 
 /** For an upgrade to a patch release. */
 export const PATCH_LAB: TestLab = { name: 'kwpatch', subnet: '10.88.231.0/24', controlPlanes: 1, workers: 1 };
 
 /** For an upgrade over two minor versions. */
-export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/24', controlPlanes: 1, workers: 1 };
+export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/24', controlPlanes: 3, workers: 2 };
 
-/** For an upgrade that is killed repeatedly. */
-export const KILLED_UPGRADE_LAB: TestLab = { name: 'kwkillup', subnet: '10.88.229.0/24', controlPlanes: 3, workers: 2 };
+/** For an upgrade that fails and is killed. Three of the control planes replace the others before it. */
+export const TROUBLED_UPGRADE_LAB: TestLab = { name: 'kwkillup', subnet: '10.88.229.0/24', controlPlanes: 6, workers: 2 };
 
 /** For backups. */
 export const BACKUP_LAB: TestLab = { name: 'kwbackup', subnet: '10.88.241.0/24', controlPlanes: 3, workers: 0 };

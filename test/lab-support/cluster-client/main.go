@@ -10,9 +10,11 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -48,7 +50,7 @@ func main() {
 		"http": func(ctx context.Context) error {
 			return get(ctx, &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, url)
 		},
-		"api": func(ctx context.Context) error { return get(ctx, apiClient(), apiServer+"/api/v1/namespaces/default") },
+		"api": readAPI,
 	}
 	rounds := 0
 	for range time.Tick(every) {
@@ -112,6 +114,21 @@ func get(ctx context.Context, client *http.Client, url string) error {
 	}
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("status %d", response.StatusCode)
+	}
+	return nil
+}
+
+// The service hides which API server answers. Its certificate shows that, so errors begin with the names in it.
+func readAPI(ctx context.Context) error {
+	var names atomic.Value
+	names.Store([]string{})
+	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(state tls.ConnectionState, err error) {
+		if err == nil {
+			names.Store(state.PeerCertificates[0].DNSNames)
+		}
+	}}
+	if err := get(httptrace.WithClientTrace(ctx, trace), apiClient(), apiServer+"/api/v1/namespaces/default"); err != nil {
+		return fmt.Errorf("%v %w", names.Load(), err)
 	}
 	return nil
 }

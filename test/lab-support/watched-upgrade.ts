@@ -1,0 +1,48 @@
+import type { KnownVersion } from '../../src/catalogue/catalogue.ts';
+import type { EventJson } from '../../src/contract/event.ts';
+import { pollUntil } from '../../src/util/poll.ts';
+import { reportOfClient, startClient } from './cluster-client.ts';
+import type { ClientFailure } from './cluster-client.ts';
+import type { UpgradedCluster } from './upgraded-cluster.ts';
+
+/** The client gives up on a request after 5 s, so it has reported all earlier ones after this many more. */
+const AFTERWARDS = 60;
+
+/** Waits until the client has sent this many more requests of each kind. */
+async function goOn({ operator }: UpgradedCluster, requests: number): Promise<void> {
+  const sent = async (): Promise<number> => Math.min(...Object.values((await reportOfClient(operator)).counts));
+  const wanted = (await sent()) + requests;
+  await pollUntil(async () => ((await sent()) >= wanted ? true : undefined), { what: 'requests of the client', deadlineMs: 30_000 + requests * 200, everyMs: 2000 });
+}
+
+/** Starts the client, and returns its failures while nothing changes. If there are any, the host is too busy. */
+export async function failuresAtRest(cluster: UpgradedCluster, version: KnownVersion, seconds: number): Promise<readonly ClientFailure[]> {
+  await startClient(cluster.operator, cluster.machine('w-1'), cluster.machines, version);
+  await goOn(cluster, AFTERWARDS);
+  const fromMs = Date.now();
+  await goOn(cluster, seconds * 10);
+  return (await reportOfClient(cluster.operator)).failures.filter(({ atMs }) => atMs >= fromMs);
+}
+
+/** Whether this is a read of the API while a control plane restarted. If the client saw the certificate of an API server, it must be of that control plane. */
+function isOfRestart({ kind, atMs, tookMs = 0, error }: ClientFailure, events: readonly EventJson[]): boolean {
+  const server = /^\[[^\]]*(cp-\d+)/.exec(error)?.[1];
+  const restarts = events.flatMap((event) => (event.type === 'step.finished' && /\/(upgrade|bridge-etcd)$/.test(event.step) ? [event] : []));
+  return kind === 'api' && restarts.some(({ node, time, durationMs }) => (server ?? node) === node && atMs <= Date.parse(time) && atMs + tookMs >= Date.parse(time) - durationMs);
+}
+
+/** Applies the file while the client runs. Returns the events, and the failed requests that no restart of an API server or its etcd explains. */
+export async function applyWatched(cluster: UpgradedCluster, ...words: readonly string[]): Promise<{ readonly events: readonly EventJson[]; readonly failed: readonly string[] }> {
+  const fromMs = Date.now();
+  const before = await reportOfClient(cluster.operator);
+  const { exitCode, stdout, stderr, seconds } = await cluster.run('apply', '--yes', '--source', 'go', '-o', 'json', ...words);
+  if (exitCode !== 0) throw new Error(`apply ended with ${exitCode}\n${stdout.slice(-5000)}\n${stderr}`);
+  await goOn(cluster, AFTERWARDS);
+  const events = stdout.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as EventJson]));
+  const after = await reportOfClient(cluster.operator);
+  const failures = after.failures.filter(({ atMs }) => atMs >= fromMs);
+  const failed = failures.filter((failure) => !isOfRestart(failure, events)).map(({ kind, atMs, error }) => `${new Date(atMs).toISOString()} ${kind}: ${error}`);
+  const counted = `${after.counts.http - before.counts.http} requests of each kind, ${failures.length - failed.length} reads failed during restarts, ${failed.length} other failures`;
+  console.log(`apply ${words.join(' ')}: ${seconds.toFixed(0)} s, ${counted}`);
+  return { events, failed };
+}
