@@ -10,6 +10,8 @@ export type Gate =
   | { readonly gate: 'etcd-removable'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
   /** The other members have a quorum of all while the member of this node stops for a short time. */
   | { readonly gate: 'etcd-spared'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
+  /** The etcd members of these nodes list the same members. Each belongs to a control plane of the file or to one of `registered`. */
+  | { readonly gate: 'etcd-agreed'; readonly nodes: readonly string[]; readonly registered: readonly string[]; readonly deadlineMs: number }
   /** The cluster hears neither from the kubelet of this node nor from its etcd member, so nothing there can still write to its volumes. */
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
   /** The node has its own identity everywhere. */

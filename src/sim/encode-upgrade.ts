@@ -1,10 +1,15 @@
 import { releases } from '../catalogue/catalogue.ts';
 import { upgradeScript } from '../facts/upgrade/upgrade-script.ts';
+import { MEMBER_LIST_SCRIPT } from '../facts/upgrade/member-list.ts';
+import type { SimMember } from './sim-cluster.ts';
 
 const text = (value: string): string => Buffer.from(value).toString('base64');
 
-/** Scripts that look at a node before an upgrade. */
-export const upgradeScripts: ReadonlySet<string> = new Set(releases.flatMap(({ minor }) => [upgradeScript('control-plane', minor), upgradeScript('worker', minor)]));
+/** Scripts that look at a node before or during an upgrade. */
+export const upgradeScripts: ReadonlySet<string> = new Set([
+  MEMBER_LIST_SCRIPT,
+  ...releases.flatMap(({ minor }) => [upgradeScript('control-plane', minor), upgradeScript('worker', minor)]),
+]);
 
 export interface BeforeUpgrade {
   readonly freeMebibytes: number;
@@ -12,8 +17,16 @@ export interface BeforeUpgrade {
   readonly apis: readonly string[];
 }
 
-/** The answer to such a script. `parseUpgrade` reads it. */
-export function encodeUpgrade({ freeMebibytes, apis }: BeforeUpgrade): string {
-  const sections = { space: `${freeMebibytes * 1024}|/\n`.repeat(2), etcd: '20480\n', apis: [...apis, 'exit 0\n'].join('\n'), clients: '' };
+const memberJson = ({ id, name, peerURL, isLearner }: SimMember): string => `{"ID":${BigInt(`0x${id}`)},${JSON.stringify({ name, peerURLs: [peerURL], isLearner }).slice(1)}`;
+
+/** The answer to such a script. `parseUpgrade` reads it. `members` is undefined if no etcd runs on the node. */
+export function encodeUpgrade({ freeMebibytes, apis }: BeforeUpgrade, members: readonly SimMember[] | undefined): string {
+  const sections = {
+    space: `${freeMebibytes * 1024}|/\n`.repeat(2),
+    etcd: '20480\n',
+    apis: [...apis, 'exit 0\n'].join('\n'),
+    clients: '',
+    ...(members && { members: `{"members":[${members.map(memberJson).join(',')}]}` }),
+  };
   return JSON.stringify(Object.fromEntries(Object.entries(sections).flatMap(([name, value]) => [[name, text(value)] as const, [`${name}.exit`, 0] as const])));
 }

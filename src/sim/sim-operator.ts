@@ -22,6 +22,7 @@ import { ledgerAnswer } from './sim-ledger.ts';
 import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
+import type { SimMember } from './sim-cluster.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -131,7 +132,7 @@ export class SimOperator {
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
-    if (upgradeScripts.has(script)) return encodeUpgrade(world.beforeUpgrade);
+    if (upgradeScripts.has(script)) return encodeUpgrade(world.beforeUpgrade, listedOn(world, machine));
     // The simulation has no workloads of users.
     if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;
     if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
@@ -187,6 +188,11 @@ export class SimOperator {
       if (this.#attached.delete(job)) job.die();
     }
   }
+}
+
+function listedOn(world: SimWorld, machine: SimMachine): readonly SimMember[] | undefined {
+  const own = world.memberOf(machine);
+  return own !== undefined && world.isAlive(own) ? world.listedBy(machine.name, world.cluster?.members ?? []) : undefined;
 }
 
 /** Two digests, two sizes and two words. */

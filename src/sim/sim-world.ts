@@ -50,6 +50,8 @@ export class SimWorld {
   disguise: (host: Host) => Host = (host) => host;
   /** Returns why programs reject settings with this text, in their words. Undefined if they accept them. */
   obstacleTo: (text: string) => string | undefined = () => undefined;
+  /** The members that the etcd of a node lists when an upgrade asks it. */
+  listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
   /** What every node shows before an upgrade. */
   beforeUpgrade: BeforeUpgrade = { freeMebibytes: 20_480, apis: [] };
   /** The steps of the current plan. The simulation finds a script's actions by its step, because it does not run shell. */

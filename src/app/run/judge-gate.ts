@@ -9,6 +9,7 @@ import { identityFindings, identityProbes } from '../../rules/verify/verify-rule
 import type { ClusterReader } from '../look/cluster-reader.ts';
 import { readinessOf } from '../look/api-readiness.ts';
 import { encryptionVerdict } from './encryption-verdict.ts';
+import { judgeAgreement } from './judge-agreement.ts';
 import { joinableVerdict } from './joinable-verdict.ts';
 import { observeHost } from '../look/observe-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
@@ -35,6 +36,8 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeEtcd(world, signal, (members) => removableVerdict(members, gate));
     case 'etcd-spared':
       return judgeEtcd(world, signal, (members) => sparedVerdict(members, gate));
+    case 'etcd-agreed':
+      return judgeAgreement(gate, world, signal);
     case 'node-silent':
       return judgeSilent(gate.node, world, signal);
     case 'api-served-without':

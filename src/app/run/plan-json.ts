@@ -56,6 +56,8 @@ function gateWords(gate: Gate): string {
       return `etcd keeps its quorum without ${gate.node}`;
     case 'etcd-spared':
       return `etcd keeps its quorum while the member of ${gate.node} restarts`;
+    case 'etcd-agreed':
+      return 'the members of etcd agree with each other and with the nodes';
     case 'node-silent':
       return `the cluster no longer hears from ${gate.node}`;
     case 'api-served-without':

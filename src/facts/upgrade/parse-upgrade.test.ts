@@ -15,6 +15,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'kw-upgrade-'));
   for (const path of ['bin', 'run', 'log', 'kubernetes/manifests', 'etcd/member']) mkdirSync(join(root, path), { recursive: true });
   writeFileSync(join(root, 'kubernetes/admin.conf'), 'client-certificate-data: YQ==\nclient-key-data: YQ==\n');
+  program('etcdctl', `echo '{"members":[{"ID":18446744073709551615,"name":"cp-1"}]}'`);
   program('curl', `cat ${join(root, 'metrics')}`);
   writeFileSync(join(root, 'etcd/member/db'), Buffer.alloc(100_000, 1));
   writeFileSync(join(root, 'kubernetes/manifests/kube-apiserver.yaml'), `spec:\n  containers:\n  - command:\n    - --audit-log-path=${join(root, 'log/audit.log')}\n`);
@@ -54,6 +55,7 @@ it('reads deprecated resources from the metrics, and their clients from the curr
   const client = (user: string, resource: string) => ({ api: `networking.k8s.io/v1beta1 ${resource}`, user, agent: 'kubectl/v1.36.3', day: '2026-12-20' });
   expect(controlPlane?.requested).toEqual(known([{ api: 'networking.k8s.io/v1beta1 servicecidrs', removedIn: '1.37' }]));
   expect(controlPlane?.clients).toEqual(known([client('anna', 'servicecidrs'), client('bert', 'things')]));
+  expect(controlPlane?.members).toMatchObject(known([{ id: 'ffffffffffffffff', name: 'cp-1' }]));
   expect(controlPlane?.etcdBytes).toBeGreaterThanOrEqual(98_304);
   expect(spaces.map(({ path, availableBytes }) => [path, availableBytes > 0])).toEqual([
     ['/var/lib', true],

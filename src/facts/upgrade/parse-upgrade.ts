@@ -5,6 +5,7 @@ import { linesOf, sectionsOf, unreadable } from '../observe/sections.ts';
 import { sectionAnswer } from '../section-script.ts';
 import type { ApiClient, RequestedApi, SpaceFact, UpgradeFacts } from './upgrade-facts.ts';
 import { INCOMPLETE, PLACES } from './upgrade-script.ts';
+import { parseEtcdMembers } from '../probes/etcd-members.ts';
 
 const KIBIBYTE = 1024;
 
@@ -19,7 +20,7 @@ export function parseUpgrade(answer: string, role: Role): UpgradeFacts {
   });
   if (role === 'worker') return { spaces };
   const etcdBytes = Number(sectionAnswer(sections, 'etcd')?.output.trim() ?? 0) * KIBIBYTE;
-  return { spaces, controlPlane: { etcdBytes, requested: requestedIn(sections), clients: clientsIn(sections) } };
+  return { spaces, controlPlane: { etcdBytes, members: parseEtcdMembers(sections), requested: requestedIn(sections), clients: clientsIn(sections) } };
 }
 
 function requestedIn(sections: ReadonlyMap<string, string>): Fact<readonly RequestedApi[]> {

@@ -1,4 +1,5 @@
 import type { Fact } from '../../plan/fact.ts';
+import type { ListedMember } from '../decisions/member-differences.ts';
 
 /** A resource of an API version that a later release no longer serves. */
 export interface RequestedApi {
@@ -33,6 +34,8 @@ export interface UpgradeFacts {
   readonly controlPlane?: {
     /** Size of etcd's data. */
     readonly etcdBytes: number;
+    /** The members that its own etcd lists. */
+    readonly members: Fact<readonly ListedMember[]>;
     /** Deprecated resources that clients have requested since the API server started. */
     readonly requested: Fact<readonly RequestedApi[]>;
     /** Clients of resources that the next minor release removes, from the audit log. */

@@ -3,6 +3,7 @@ import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 import { quote } from '../../shell/quote.ts';
 import { manifestPath } from '../kubernetes-paths.ts';
 import { OWN_DIRECTORY, sectionsShell } from '../section-script.ts';
+import { MEMBER_LIST } from './member-list.ts';
 
 /** Of a control plane, `kubeadm upgrade` also copies the data of etcd below `/etc/kubernetes`. */
 export const PLACES = { worker: ['/var/lib'], 'control-plane': ['/var/lib', '/etc/kubernetes'] } as const satisfies Record<Role, readonly string[]>;
@@ -40,6 +41,6 @@ function clientsShell(minor: string): string {
 export function upgradeScript(role: Role, minor: string): string {
   const space = { name: 'space', shell: spaceShell(role) };
   if (role === 'worker') return [OWN_DIRECTORY, sectionsShell([space])].join('\n');
-  const first = [space, { name: 'etcd', shell: 'du -sk /var/lib/etcd/member | cut -f 1' }, { name: 'apis', shell: APIS }];
+  const first = [space, { name: 'etcd', shell: 'du -sk /var/lib/etcd/member | cut -f 1' }, { name: 'apis', shell: APIS }, MEMBER_LIST];
   return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, [{ name: 'clients', shell: clientsShell(minor) }])].join('\n');
 }

@@ -6,6 +6,7 @@ import type { Scene } from '../scene.ts';
 import { joinStateOf, laneOfNode } from '../scene.ts';
 import { gatesOf } from '../settings/plan-components.ts';
 import { CONTROL_PLANES, after, controlPlanesBut } from '../step-types.ts';
+import { agreementGate } from './agreement-gate.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
 import { hasOtherVersion, runsOtherKubelet } from './other-versions.ts';
 import { offerSnapshot } from './save-etcd.ts';
@@ -45,7 +46,7 @@ export function planUpgrade(scene: Scene, contexts: readonly NodeContext[], { be
   const turns = upgradeControlPlanes(scene, controlPlanes, needs);
   const retired = retire(turns.last());
   const addons = takeTurns(scene, [...lastOf(turns, needs), ...after(...retired)]);
-  upgradeAddons(scene, contexts, addons);
+  upgradeAddons(scene, contexts, addons, controlPlanes.length === 0 ? [] : [agreementGate(scene, controlPlanes)]);
   const workers = members.filter((context) => !isControlPlane(context) && (until === undefined || context.node.name === until));
   const upgradedWorkers = upgradeWorkers(scene, workers, { needs: lastOf(addons, [...lastOf(turns, needs), ...after(...retired)]), rollout });
   return [upgradedWorkers, addons.last(), [...retired, ...turns.last()]].find(({ length }) => length > 0) ?? [];
@@ -76,7 +77,7 @@ function upgradeControlPlanes(scene: Scene, controlPlanes: readonly NodeContext[
   for (const context of controlPlanes) bridgeEtcd(scene, context, { turns, gates: gatesOf(context, controlPlanes) });
   for (const context of controlPlanes) {
     const gates = gatesOf(context, controlPlanes);
-    upgradeControlPlane(scene, context, { turns, gates, isFirst: context === controlPlanes[0] });
+    upgradeControlPlane(scene, context, { turns, gates: [...gates, agreementGate(scene, controlPlanes)], isFirst: context === controlPlanes[0] });
     upgradeKubelet(scene, context, { turns, gates, pool: controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name) });
     if (unfinished.includes(context)) proveAgain(scene, context, turns);
     else turns.prove(context, `${context.node.name}/prove-upgrade`);

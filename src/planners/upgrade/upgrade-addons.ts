@@ -8,6 +8,7 @@ import { sharedText } from '../documents/shared-text.ts';
 import { PATCHES_DIR } from '../files/patches.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, goal } from '../step-types.ts';
+import type { Gate } from '../step-types.ts';
 import type { Turns } from './turns.ts';
 
 const KUBE_PROXY_WORKLOAD = 'kube-system/DaemonSet/kube-proxy';
@@ -21,7 +22,7 @@ const workloadsKey = clusterKey(
 const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(PATCHES_DIR) } } });
 
 /** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces CoreDNS as a whole, so its replicas are spread over the nodes again. */
-export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns): void {
+export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
   const { board, release } = scene;
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
   const present = board.read(undefined, workloadsKey) ?? [];
@@ -30,6 +31,7 @@ export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], tu
     id: 'cluster/upgrade-addons',
     title: 'upgrade CoreDNS and kube-proxy',
     on: { anyOf: CONTROL_PLANES },
+    gates,
     actions: [goal({ kind: 'addons-upgraded', images: wanted, config: board.texts.contentOf(sharedText(configuration)) }), coreDnsSpread(scene, contexts)],
   });
 }

@@ -6,11 +6,12 @@ import { definePreflightRule } from './preflight-rule.ts';
 export const clusterUnhealthy = definePreflightRule({
   code: 'cluster-unhealthy',
   severity: 'notice',
-  title: 'the cluster that new nodes would join is not healthy',
-  why: 'control planes can join only while every etcd member votes and is healthy, so the run waits for that',
+  title: 'the running cluster is not healthy',
+  why: 'control planes can join only while every etcd member votes and is healthy, so the run waits for that. kubeadm upgrades only while all control planes are Ready',
   fix: 'run kubectl get nodes and etcdctl endpoint health --cluster, repair what is down, then run the command again',
   judge: (view) => {
     const fresh = view.fresh;
+    if (view.upgrade !== undefined) return [...sickMembers(view), ...sickNodes(view)];
     if (fresh.length === 0) return [];
     return [...(fresh.some(({ node }) => node.role === 'control-plane') ? sickMembers(view) : []), ...sickNodes(view)];
   },

@@ -107,6 +107,18 @@ describe('what is the own of the cluster', () => {
     expect(preflightFindings(lost)).toEqual({ findings: [], unknown: [{ node: 'w-1', what: 'the machine', why: 'it is off' }] });
   });
 
+  it('and not healthy is said before an upgrade', () => {
+    const sick = known([memberFact('cp-1'), memberFact('cp-2', { isHealthy: false })]);
+    const { findings } = preflightFindings({
+      ...members(
+        preflightNodes.map(({ name }) => name),
+        { etcdMembers: sick },
+      ),
+      upgrade: { from: '1.36.3', to: '1.37.2', facts: {} },
+    });
+    expect(findings.map(({ code, node }) => [code, node])).toContainEqual(['cluster-unhealthy', 'cp-2']);
+  });
+
   it('and not healthy is said when a control plane joins', () => {
     const sick = known([memberFact('cp-1'), memberFact('cp-2', { isHealthy: false })]);
     const { findings } = preflightFindings(members(['cp-1', 'cp-2'], { etcdMembers: sick }));

@@ -55,6 +55,7 @@ import { sudoRefused } from './sudo-refused.ts';
 import { flagsDropped } from './flags-dropped.ts';
 import { kubeletFlagsRemoved } from './kubelet-flags-removed.ts';
 import { removedApisUsed } from './removed-apis-used.ts';
+import { etcdMembersDiffer } from './etcd-members-differ.ts';
 import { upgradeSpace } from './upgrade-space.ts';
 import { swapOn } from './swap-on.ts';
 import { systemdMissing } from './systemd-missing.ts';
@@ -124,6 +125,7 @@ export const preflightRules: readonly PreflightRule[] = [
   flagsDropped,
   kubeletFlagsRemoved,
   upgradeSpace,
+  etcdMembersDiffer,
 ];
 
 export function preflightFindings(input: PreflightInput): RuleResult {

@@ -8,7 +8,8 @@ import type { PreflightCase } from './preflight-cases.ts';
 const GIBIBYTE = 2 ** 30;
 
 const worker: UpgradeFacts = { spaces: [{ path: '/var/lib', availableBytes: 10 * GIBIBYTE, mountPoint: '/' }] };
-const server: NonNullable<UpgradeFacts['controlPlane']> = { etcdBytes: GIBIBYTE, requested: known([]), clients: known([]) };
+const members = preflightNodes.filter(({ role }) => role === 'control-plane').map(({ name }, index) => ({ id: `a${index}`, name, peerURLs: [], isLearner: false }));
+const server: NonNullable<UpgradeFacts['controlPlane']> = { etcdBytes: GIBIBYTE, members: known(members), requested: known([]), clients: known([]) };
 const controlPlane: UpgradeFacts = { spaces: [...worker.spaces, { path: '/etc/kubernetes', availableBytes: 10 * GIBIBYTE, mountPoint: '/' }], controlPlane: server };
 
 /** An upgrade from 1.36 to 1.37 in which nothing is wrong, except on some nodes. */
@@ -40,6 +41,14 @@ export const upgradeCases: readonly PreflightCase[] = [
     ...(['removed-apis-used', 'warning', undefined] as const),
     `${CIDRS}: system:serviceaccount:shop:operator with operator/v2, last on 2026-12-21`,
   ],
+  [
+    'a second etcd member with the name of a node',
+    upgrading({ 'cp-1': withServer({ members: known([...members, { id: 'b', name: 'cp-1', peerURLs: [], isLearner: false }]) }) }),
+    'etcd-members-differ',
+    'error',
+    undefined,
+    'cp-1 has several members',
+  ],
   ['a flag that only a manifest has', { ...upgrading(), ...flag('--oidc-issuer-url=https://id.example') }, 'flags-dropped', 'warning', 'cp-2', 'kube-apiserver --oidc-issuer-url'],
   ['keys for Secrets that only a manifest names', { ...readyInput, ...flag('--encryption-provider-config=/etc/k.yaml') }, 'flags-dropped', 'error', 'cp-2', '/etc/k.yaml'],
   ['a kubelet flag that the release has no more', upgrading({}, kubeletWith('--network-plugin=cni', '--v=4')), 'kubelet-flags-removed', 'error', 'w-1', 'kubelet --network-plugin'],
@@ -60,6 +69,7 @@ export const harmlessUpgrades: readonly (readonly [what: string, input: Prefligh
 
 /** What was not seen, and the words about it. */
 export const unseenUpgrades: readonly (readonly [what: string, input: PreflightInput, unseen: object])[] = [
+  ['an etcd that does not answer', upgrading({ 'cp-2': withServer({ members: unknown('refused') }) }), { node: 'cp-2', what: 'which members its etcd lists', why: 'refused' }],
   ['a node that does not answer before an upgrade', upgrading({ 'w-1': unknown('it is off') }), { node: 'w-1', what: 'whether it is ready for the upgrade', why: 'it is off' }],
   [
     'an API server without an audit log',
