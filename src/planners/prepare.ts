@@ -3,7 +3,8 @@ import type { DistributionFamily } from '../catalogue/distributions.ts';
 import { hostPackagesOf } from '../catalogue/host-packages.ts';
 import { leftoversKey } from '../actions/kinds/leftovers-cleared.ts';
 import type { Action } from '../actions/action.ts';
-import { fileKey } from '../facts/keys.ts';
+import { kindOf } from '../actions/kinds.ts';
+import { fileKey, unitKey } from '../facts/keys.ts';
 import { KUBELET_STATE_FILES } from '../facts/preflight/kubelet-state.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../facts/preflight/cloud-hosts-templates.ts';
 import type { HostTraits } from '../facts/host-traits.ts';
@@ -34,7 +35,8 @@ import { after, goal } from './step-types.ts';
 
 const QUORUM_DEADLINE_MS = 60_000;
 
-const PROGRAMS = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc', 'crictl', 'kubeadm', 'kubelet', 'kubectl'];
+const RUNTIME_PROGRAMS = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc'];
+const PROGRAMS = [...RUNTIME_PROGRAMS, 'crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CONTROL_PLANE_PROGRAMS = ['etcdctl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
 
@@ -120,6 +122,7 @@ interface Machine {
 function prepareActions(scene: Scene, context: NodeContext, machine: Machine): readonly Planned<Action>[] {
   const { traits, family } = machine;
   const file = (wanted: NodeFile): Planned<Action> => goal(fileOfNode(scene, context, wanted));
+  const isRuntimeKept = keepsRuntime(scene, context);
   return [
     ...leftoverActions(scene, context),
     packagesGoal(scene, machine),
@@ -127,11 +130,11 @@ function prepareActions(scene: Scene, context: NodeContext, machine: Machine): r
     ...kernelFiles(traits).map(file),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
     ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
-    ...programActions(scene, context),
-    ...runtimeFiles(scene.release.images.pause, scene.wide, traits).map(file),
+    ...programActions(scene, context, isRuntimeKept),
+    ...(isRuntimeKept ? [] : runtimeSettings(scene, context, traits)),
     proxyGoal(scene, context, CONTAINERD_UNIT),
     ...registryActions(scene, context),
-    goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs: containerdInputs(scene.wide), onChange: 'restart' }),
+    ...(isRuntimeKept ? [] : [runningRuntime(scene)]),
     ...kubeletFiles(scene.wide, family, scene.defaults).map(file),
     proxyGoal(scene, context, KUBELET_UNIT),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
@@ -204,10 +207,45 @@ function templateActions(scene: Scene, context: NodeContext, path: string): read
 /** An upgrade changes these after the control planes, in the turn of each node. */
 const KUBELET_PROGRAMS: readonly string[] = ['kubelet', 'kubectl'];
 
-function programActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+function programActions(scene: Scene, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
   const programs = context.node.role === 'control-plane' ? [...PROGRAMS, ...CONTROL_PLANE_PROGRAMS] : PROGRAMS;
   const now = runsOtherKubelet(scene, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
+  if (isRuntimeKept) return now.filter((name) => !RUNTIME_PROGRAMS.includes(name)).map(installer(scene, context, '/usr/local/bin'));
   return [...now.map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
+}
+
+/**
+ * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise stop all workers at once. The new images come before that
+ * turn, so a runtime that is damaged or needs another proxy cannot wait.
+ */
+function keepsRuntime(scene: Scene, context: NodeContext): boolean {
+  if (!runsOtherKubelet(scene, context) || joinStateOf(scene, context) !== 'joined') return false;
+  const { board } = scene;
+  const lane = laneOfNode(context);
+  const isInstalled = ({ action }: Planned<Action>): boolean => {
+    const now = action.kind === 'program' ? board.read(lane, fileKey(action.path)) : undefined;
+    return now?.type === 'file' || (now?.type === 'link' && (now.targetSizeBytes ?? 0) > 0);
+  };
+  const hasProxy = kindOf(proxyGoal(scene, context, CONTAINERD_UNIT).action).progress(board.reading(lane)) === 'done';
+  return hasProxy && board.read(lane, unitKey(CONTAINERD_UNIT))?.active === 'active' && runtimePrograms(scene, context).every(isInstalled);
+}
+
+/** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
+export function runtimeActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+  const traits = traitsOf(scene, context);
+  return traits === undefined ? [] : [...runtimePrograms(scene, context), ...runtimeSettings(scene, context, traits), runningRuntime(scene)];
+}
+
+function runtimePrograms(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+  return [...RUNTIME_PROGRAMS.map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
+}
+
+function runtimeSettings(scene: Scene, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+  return runtimeFiles(scene.release.images.pause, scene.wide, traits).map((wanted) => goal(fileOfNode(scene, context, wanted)));
+}
+
+function runningRuntime(scene: Scene): Planned<Action> {
+  return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs: containerdInputs(scene.wide), onChange: 'restart' });
 }
 
 /** The kubelet, and the kubectl of the same version. */

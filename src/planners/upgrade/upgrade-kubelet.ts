@@ -3,7 +3,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { returnActions, returnStep } from '../plan-node-settings.ts';
-import { kubeletPrograms } from '../prepare.ts';
+import { kubeletPrograms, runtimeActions } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode } from '../scene.ts';
 import { goal, means } from '../step-types.ts';
@@ -21,7 +21,7 @@ interface KubeletTurn {
 }
 
 /**
- * Drafts the new kubelet of one node. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew Policy"). A
+ * Drafts the new runtime and kubelet of one node. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew Policy"). A
  * node that an interrupted run drained takes pods again before the next node has its turn.
  */
 export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gates, pool }: KubeletTurn): void {
@@ -31,6 +31,8 @@ export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gate
   if (runsOtherKubelet(scene, context)) {
     const isOtherMinor = minorsBetween(board.read(undefined, kubeletVersionKey(name)) ?? '', version) !== 0;
     if (isOtherMinor) turns.add({ id: `${name}/drain`, title: `drain ${name}`, on: { anyOf: pool }, actions: [goal({ kind: 'node-drained', node: name })] });
+    // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
+    turns.add({ id: `${name}/upgrade-runtime`, title: 'upgrade the container runtime', on: { lane: laneOfNode(context) }, gates, actions: runtimeActions(scene, context) });
     turns.add({
       id: `${name}/upgrade-kubelet`,
       title: `upgrade the kubelet to ${version}`,
