@@ -2,6 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster } from '../predict.ts';
@@ -15,7 +16,12 @@ export interface AddonsUpgradedAction {
   readonly images: Readonly<Record<string, string>>;
   /** An UpgradeConfiguration. */
   readonly config: Content;
+  /** A strategic patch for the Deployment of CoreDNS, which kubeadm replaces as a whole. */
+  readonly corednsPatch: Content;
 }
+
+/** The node's own patches and the one for CoreDNS. */
+export const ADDON_PATCHES = '/run/kubewright/addon-patches';
 
 const PHASE = 'kubeadm upgrade node phase addon all';
 
@@ -39,18 +45,21 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.length === 0 ? 'done' : 'absent';
   },
-  script: ({ images, config }) => ({
+  script: ({ images, config, corednsPatch }) => ({
     shell: [
+      `rm -rf ${ADDON_PATCHES}; cp -R ${CONFIG_DIR}/patches ${ADDON_PATCHES}`,
+      `cat ${inputWords(corednsPatch)} > ${ADDON_PATCHES}/corednsdeployment9+strategic.yaml`,
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
       `${CLEAN_ENVIRONMENT} ${PHASE} --config "$KW_IN/kubeadm.yaml"`,
+      `rm -rf ${ADDON_PATCHES}`,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(
         ([workload, image]) => `[ "$(${imageOf(workload)})" = ${quote(image)} ] || { echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
       ),
     ].join('\n'),
-    inputs: inputsOf(config),
+    inputs: [...inputsOf(config), ...inputsOf(corednsPatch)],
   }),
-  // kubeadm replaces the whole object, so the changes that kubewright had made to it are lost.
+  // kubeadm replaces the whole object, so kubewright's annotation on it is lost.
   predict: ({ images }, view) =>
     withCluster(view, ({ workloads }) => {
       const upgraded = Object.entries(images).flatMap(([name, image]) => {

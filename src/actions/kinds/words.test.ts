@@ -35,7 +35,7 @@ const GIVEN_BACK: readonly LedgerItem[] = [
 /** One typical action of each kind. */
 const examples: readonly Action[] = [
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
-  { kind: 'addons-upgraded', images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config },
+  { kind: 'addons-upgraded', images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, corednsPatch: config },
   { kind: 'api-serving', node: 'cp-2', address: '10.0.0.12', server: 'https://10.0.0.12:6443' },
   { kind: 'certificates-renewed', node: 'cp-2', components: [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }] },
   { kind: 'certificates-written', node: 'cp-2' },

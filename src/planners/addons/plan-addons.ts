@@ -42,8 +42,12 @@ function appliedSettingsAction({ wide, board, defaults }: Scene): Planned<Action
 const isSingle = (nodes: readonly NodeContext[]): boolean => nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1;
 
 /** kubewright's changes to kubeadm's CoreDNS. */
+export function coreDnsChanges(scene: Scene, nodes: readonly NodeContext[]): readonly SharedDocument[] {
+  return coreDnsObjects({ isSingleNode: isSingle(nodes), defaults: scene.defaults });
+}
+
 export function coreDnsSpread(scene: Scene, nodes: readonly NodeContext[]): Planned<Action> {
-  return objectsAction(scene, 'the spread of CoreDNS', coreDnsObjects({ isSingleNode: isSingle(nodes), defaults: scene.defaults }), COREDNS_WORKLOAD);
+  return objectsAction(scene, 'the spread of CoreDNS', coreDnsChanges(scene, nodes), COREDNS_WORKLOAD);
 }
 
 /** Drafts the pod network and other add-ons that need only an API server. They start while nodes still join. */

@@ -1,11 +1,12 @@
+import { ADDON_PATCHES } from '../../actions/kinds/addons-upgraded.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../addons/coredns.ts';
-import { coreDnsSpread } from '../addons/plan-addons.ts';
+import { coreDnsChanges, coreDnsSpread } from '../addons/plan-addons.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import { PATCHES_DIR } from '../files/patches.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, goal } from '../step-types.ts';
 import type { Gate } from '../step-types.ts';
@@ -19,19 +20,29 @@ const workloadsKey = clusterKey(
   (names) => names.join(' '),
 );
 
-const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(PATCHES_DIR) } } });
+const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(ADDON_PATCHES) } } });
 
-/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces CoreDNS as a whole, so its replicas are spread over the nodes again. */
+/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces CoreDNS as a whole, so it gets kubewright's changes as a patch. */
 export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
   const { board, release } = scene;
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
   const present = board.read(undefined, workloadsKey) ?? [];
   const wanted = Object.fromEntries(Object.entries(images).filter(([name]) => present.includes(name)));
+  const corednsPatch = board.texts.contentOf(sharedText(...coreDnsChanges(scene, contexts)));
   turns.add({
     id: 'cluster/upgrade-addons',
-    title: 'upgrade CoreDNS and kube-proxy',
+    title: `upgrade ${differences(scene, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
     on: { anyOf: CONTROL_PLANES },
     gates,
-    actions: [goal({ kind: 'addons-upgraded', images: wanted, config: board.texts.contentOf(sharedText(configuration)) }), coreDnsSpread(scene, contexts)],
+    actions: [goal({ kind: 'addons-upgraded', images: wanted, config: board.texts.contentOf(sharedText(configuration)), corednsPatch }), coreDnsSpread(scene, contexts)],
+  });
+}
+
+/** `CoreDNS from 1.14.2 to 1.14.6`, for each add-on whose version changes. */
+function differences({ board }: Scene, images: Readonly<Record<string, string>>): readonly string[] {
+  return Object.entries(images).flatMap(([workload, image]) => {
+    const versionKey = clusterKey(`version of ${workload}`, ({ workloads }) => imageVersion(workloads[workload]?.images?.[0] ?? ''), String);
+    const [from, to] = [board.read(undefined, versionKey) || 'another version', imageVersion(image)];
+    return from === to ? [] : [`${workload === COREDNS_WORKLOAD ? 'CoreDNS' : 'kube-proxy'} from ${from} to ${to}`];
   });
 }

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { kindOf } from '../actions/kinds.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { SimWorld } from './sim-world.ts';
+
+const old = clusterOf(plainEntry);
+const world = new SimWorld(old, new VirtualClock());
+await applyOn(world, loadedOf(old));
+const planned = async (version: string) => {
+  const { plan } = await planOn(world, loadedOf(clusterOf({ ...plainEntry, version })));
+  return { texts: plan.texts, step: plan.steps.find(({ id }) => id === 'cluster/upgrade-addons')! };
+};
+
+it.each([
+  ['1.37.2', 'upgrade CoreDNS from 1.14.2 to 1.14.6 and kube-proxy from 1.36.3 to 1.37.2'],
+  ['1.36.77', 'upgrade kube-proxy from 1.36.3 to 1.36.77'],
+])('the plan for %s shows which add-ons change', async (version, title) => expect((await planned(version)).step.title).toBe(title));
+
+it('kubeadm gets a patch that keeps the replicas of CoreDNS on different nodes', async () => {
+  const { texts, step } = await planned('1.37.2');
+  const { shell, inputs } = kindOf(step.actions[0]!.action).script();
+  const sent = Object.entries(texts)
+    .flatMap(([digest, text]) => (JSON.stringify(inputs).includes(digest) ? [text] : []))
+    .join('');
+  const [, directory] = /> (\S+)\/corednsdeployment\w*\+strategic\.yaml\n.*kubeadm upgrade/s.exec(shell) ?? [];
+  expect(sent).toContain(`directory: ${directory}`);
+  expect(sent).toContain('topologySpreadConstraints');
+});
