@@ -29,6 +29,7 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     ['[ERROR Port-6443]: Port 6443 is in use'],
     { sockets: 'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("nginx",pid=7,fd=6))\nunit|7|0::/system.slice/nginx.service\nsockets|complete\n' },
   ],
+  ['etcd-rolled-back', 'the upgrade of etcd failed on n, and kubeadm put an older copy of its data back', ['[upgrade/etcd] Rolling back etcd data'], {}],
   ['etcd-full', 'etcd accepts no changes: its database has reached its quota', ['Error from server: etcdserver: mvcc: database space exceeded'], {}],
   [
     'etcd-still-full',

@@ -123,3 +123,13 @@ export const surroundingCauses = [
     say: (node, server, why) => `${node} does not reach the API server at ${server}: ${why}`,
   }),
 ];
+
+/** A member with older data has forgotten votes and writes that it confirmed (kubeadm, `rollbackEtcdData` in phases/upgrade/staticpods.go). */
+export const etcdRolledBackCause = defineTextCause({
+  code: 'etcd-rolled-back',
+  meaning: 'kubeadm put an older copy of the data of an etcd member back, which may lack writes that the member has confirmed',
+  remedy: 'if the cluster has other control planes, remove this node with kubewright node remove, and add it again. Otherwise check the cluster with kubewright verify',
+  in: ['output'],
+  pattern: /Rolling back etcd data|Etcd data rollback successful|fatal error (?:rolling back|upgrading) local etcd cluster/,
+  say: (node) => `the upgrade of etcd failed on ${node}, and kubeadm put an older copy of its data back`,
+});
