@@ -11,7 +11,7 @@ import type { MakerName } from './maker.ts';
 export interface BundleIndex {
   readonly kind: 'ArtifactBundle';
   /** Version of the format. Other versions of kubewright may use another one. */
-  readonly form: typeof FORM;
+  readonly form: typeof PLAIN_FORM | typeof COMPRESSED_FORM;
   readonly kubernetes: string;
   readonly architecture: string;
   /** The source of its artifacts. */
@@ -26,9 +26,15 @@ export interface BundledArtifact {
   readonly sha256: string;
   readonly sizeBytes: number;
   readonly images?: readonly ImageRecord[];
+  /** The file in the bundle, if it is compressed. The other fields describe its contents. */
+  readonly gzip?: FileDigest;
 }
 
-const FORM = 1;
+export type FileDigest = Pick<Artifact, 'sha256' | 'sizeBytes'>;
+
+/** kubewright 0.1.0 reads only this one. */
+const PLAIN_FORM = 1;
+const COMPRESSED_FORM = 2;
 
 export const INDEX_FILE = 'kubewright-bundle.json';
 /** The same digests, in the format of `sha256sum --check`. */
@@ -38,16 +44,22 @@ export const FILES = 'files';
 const SHA256 = /^[0-9a-f]{64}$/;
 
 /** Path of an artifact in the bundle's folder. The last part is the name that it has on a host. */
-export function bundledPath(name: ArtifactName): string {
-  return `${FILES}/${name}/${artifactFileName(name)}`;
+export function bundledPath(name: ArtifactName, isCompressed: boolean): string {
+  return `${FILES}/${name}/${artifactFileName(name)}${isCompressed ? '.gz' : ''}`;
 }
 
-function bundledArtifact({ name, version, sha256, sizeBytes, images }: Artifact): BundledArtifact {
-  return { name, version, sha256, sizeBytes, ...(images && { images }) };
+/** The file of an artifact, with its path in the bundle's folder. */
+export function storedFile({ name, sha256, sizeBytes, gzip }: BundledArtifact): FileDigest & { readonly path: string } {
+  return { sha256, sizeBytes, ...gzip, path: bundledPath(name, gzip !== undefined) };
 }
 
-export function bundleIndex({ kubernetes, architecture, source }: Omit<BundleIndex, 'kind' | 'form' | 'artifacts'>, artifacts: readonly Artifact[]): BundleIndex {
-  return { kind: 'ArtifactBundle', form: FORM, kubernetes, architecture, source, artifacts: artifacts.map(bundledArtifact) };
+function bundledArtifact({ name, version, sha256, sizeBytes, images, gzip }: BundledArtifact): BundledArtifact {
+  return { name, version, sha256, sizeBytes, ...(images && { images }), ...(gzip && { gzip }) };
+}
+
+export function bundleIndex({ kubernetes, architecture, source }: Omit<BundleIndex, 'kind' | 'form' | 'artifacts'>, artifacts: readonly BundledArtifact[]): BundleIndex {
+  const form = artifacts.some(({ gzip }) => gzip !== undefined) ? COMPRESSED_FORM : PLAIN_FORM;
+  return { kind: 'ArtifactBundle', form, kubernetes, architecture, source, artifacts: artifacts.map(bundledArtifact) };
 }
 
 export function indexText(index: BundleIndex): string {
@@ -55,7 +67,10 @@ export function indexText(index: BundleIndex): string {
 }
 
 export function sumsText({ artifacts }: BundleIndex): string {
-  return artifacts.map(({ name, sha256 }) => `${sha256}  ${bundledPath(name)}\n`).join('');
+  return artifacts
+    .map(storedFile)
+    .map(({ path, sha256 }) => `${sha256}  ${path}\n`)
+    .join('');
 }
 
 /** The index of the bundle in `directory`. Throws `bundle-unfit` if there is none, or if its format is wrong. */
@@ -86,7 +101,7 @@ export function parseIndex(text: string): BundleIndex | undefined {
     const value = JSON.parse(text) as Partial<BundleIndex> | null;
     const isWhole =
       value?.kind === 'ArtifactBundle' &&
-      value.form === FORM &&
+      (value.form === PLAIN_FORM || value.form === COMPRESSED_FORM) &&
       [value.kubernetes, value.architecture].every((each) => typeof each === 'string') &&
       (value.source === 'go' || value.source === 'upstream') &&
       Array.isArray(value.artifacts) &&
@@ -105,9 +120,11 @@ function isBundled(value: Partial<BundledArtifact> | null): boolean {
   return (
     allArtifacts.some((name) => name === value?.name) &&
     typeof value?.version === 'string' &&
-    SHA256.test(String(value.sha256)) &&
-    Number.isSafeInteger(value.sizeBytes) &&
+    isDigest(value) &&
+    (value.gzip === undefined || isDigest(value.gzip)) &&
     Array.isArray(images) &&
     images.every(isImage)
   );
 }
+
+const isDigest = (value: Partial<FileDigest> | null): boolean => SHA256.test(String(value?.sha256)) && Number.isSafeInteger(value?.sizeBytes);

@@ -36,7 +36,7 @@ async function write(isLinked = false, kubernetes = '1.36.3'): Promise<readonly 
   return lines;
 }
 
-const read = async () => readBundle(directory, await readIndex(directory), names, never);
+const read = async () => readBundle(directory, await readIndex(directory), names, { root, signal: never });
 const at = (name: string): string => join(directory, 'files', name);
 
 describe('a bundle', () => {
@@ -156,7 +156,7 @@ describe('a bundle that is not right is refused by name', () => {
 
   it.each([
     ['is torn', '{'],
-    ['is of a later form', '{"kind":"ArtifactBundle","form":2}'],
+    ['is of a later form', '{"kind":"ArtifactBundle","form":3}'],
     ['names a path', '"name": "../../etc"'],
     ['has no digest', '"sha256": "x"'],
   ])('where its index %s', async (_how, part) => {

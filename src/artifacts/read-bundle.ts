@@ -4,9 +4,11 @@ import { AppError } from '../errors/app-error.ts';
 import { count } from '../util/count.ts';
 import { systemWords } from '../util/system-words.ts';
 import type { Artifact, ArtifactName } from './artifact.ts';
-import type { BundleIndex, BundledArtifact } from './bundle-index.ts';
-import { MAKE_AGAIN, bundledPath } from './bundle-index.ts';
+import type { BundleIndex, FileDigest } from './bundle-index.ts';
+import { MAKE_AGAIN, storedFile } from './bundle-index.ts';
 import { fileSha256 } from './content-digest.ts';
+import { unpackBundled } from './unpack-bundled.ts';
+import type { Unpacking } from './unpack-bundled.ts';
 
 /** The cluster that a bundle must fit. */
 export interface BundleUse {
@@ -32,21 +34,31 @@ export function checkIndex(directory: string, { kubernetes, architecture, artifa
 }
 
 /** The artifacts of a bundle, with each file compared with its digest. Throws `bundle-unfit` with the names of all missing or damaged files. */
-export async function readBundle(directory: string, { artifacts }: BundleIndex, names: readonly ArtifactName[], signal: AbortSignal): Promise<ReadonlyMap<ArtifactName, Artifact>> {
-  const wanted = artifacts.filter(({ name }) => names.includes(name)).map((artifact) => ({ ...artifact, path: join(directory, bundledPath(artifact.name)) }));
+export async function readBundle(
+  directory: string,
+  { artifacts }: BundleIndex,
+  names: readonly ArtifactName[],
+  unpacking: Unpacking,
+): Promise<ReadonlyMap<ArtifactName, Artifact>> {
+  const found = new Map<ArtifactName, Artifact>();
   const faults: string[] = [];
-  for (const artifact of wanted) {
-    const fault = await faultOf(artifact, signal);
-    if (fault !== undefined) faults.push(`${artifact.path}: ${fault}`);
+  for (const bundled of artifacts.filter(({ name }) => names.includes(name))) {
+    const { gzip, ...artifact } = bundled;
+    const stored = storedFile(bundled);
+    const file = join(directory, stored.path);
+    const fault = await faultOf(file, stored, unpacking.signal);
+    const path = fault === undefined && gzip !== undefined ? await unpackBundled(file, artifact, unpacking) : file;
+    if (fault === undefined && path !== undefined) found.set(artifact.name, { ...artifact, path });
+    else faults.push(`${file}: ${fault ?? `it does not unpack to ${artifact.sizeBytes} bytes with sha256 ${artifact.sha256}`}`);
   }
-  if (faults.length === 0) return new Map(wanted.map((artifact) => [artifact.name, artifact]));
+  if (faults.length === 0) return found;
   throw new AppError('bundle-unfit', `${count(faults.length, 'file')} of the bundle in ${directory} ${faults.length === 1 ? 'is' : 'are'} damaged; no machine was changed`, {
     details: faults,
     hint: MAKE_AGAIN,
   });
 }
 
-async function faultOf({ path, sizeBytes, sha256 }: BundledArtifact & { readonly path: string }, signal: AbortSignal): Promise<string | undefined> {
+async function faultOf(path: string, { sizeBytes, sha256 }: FileDigest, signal: AbortSignal): Promise<string | undefined> {
   try {
     const { size } = await stat(path);
     if (size !== sizeBytes) return `it has ${size} bytes instead of ${sizeBytes}`;

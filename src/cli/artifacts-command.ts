@@ -70,6 +70,7 @@ const bundle = buildCommand<BundleFlags, []>({
         withNegated: false,
         brief: 'use hard links to the cache if both are on one disk; a change of one file then changes both',
       },
+      compress: { kind: 'boolean', default: true, brief: 'compress the files, except with --link' },
       packages: { kind: 'boolean', default: true, brief: 'include the Debian packages that nodes need' },
       ...commonFlags,
     },
@@ -81,7 +82,7 @@ const bundle = buildCommand<BundleFlags, []>({
       'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
       'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
-    usage: ['--out DIR [--file FILE | --kubernetes VERSION] [--source go|upstream] [--link] [--no-packages]'],
+    usage: ['--out DIR [--file FILE | --kubernetes VERSION] [--source go|upstream] [--link] [--no-compress] [--no-packages]'],
     examples: ['kubewright artifacts bundle -o bundle', 'kubewright artifacts bundle -o bundle -f cluster.yaml', 'kubewright apply --source bundle:bundle'],
   }),
 });

@@ -22,7 +22,13 @@ describe('artifacts bundle', () => {
       exitCode: 0,
       stdout: '/b: 1 artifact for Kubernetes 1.36.3 on amd64 from source go, 70.5 MB\nnext:\n  kubewright apply --source bundle:/b\n',
     });
-    expect(asked).toEqual([{ directory: 'b', file: undefined, kubernetes: undefined, source: undefined, isLinked: true, withPackages: false }]);
+    expect(asked).toEqual([{ directory: 'b', file: undefined, kubernetes: undefined, source: undefined, isLinked: true, isCompressed: false, withPackages: false }]);
+  });
+
+  it('compresses without --no-compress', async () => {
+    const { asked, verbs } = bundling();
+    for (const flags of [[], ['--no-compress']]) await runOnBench(['artifacts', 'bundle', '-o', 'b', ...flags], { verbs });
+    expect(asked.map(({ isCompressed }) => isCompressed)).toEqual([true, false]);
   });
 
   it('answers as JSON', async () => {

@@ -11,21 +11,22 @@ export interface BundleFlags extends CommonFlags, FileFlag {
   readonly kubernetes?: string;
   readonly source?: 'go' | 'upstream';
   readonly link?: boolean;
+  readonly compress: boolean;
   readonly packages: boolean;
 }
 
-export async function bundle(this: CliContext, { out, file, kubernetes, source, link = false, packages }: BundleFlags): Promise<void> {
+export async function bundle(this: CliContext, { out, file, kubernetes, source, link = false, compress, packages }: BundleFlags): Promise<void> {
   if (file !== undefined && kubernetes !== undefined)
     throw new AppError('usage', '--file and --kubernetes cannot be used together: the cluster file has its own Kubernetes version');
   const { bundleArtifacts } = await this.verbs.artifacts();
   const onProgress = (line: string): void => say(this.terminal, line);
-  const choice = { directory: out, file, kubernetes, source, isLinked: link, withPackages: packages };
+  const choice = { directory: out, file, kubernetes, source, isLinked: link, isCompressed: compress && !link, withPackages: packages };
   answer(this.terminal, await bundleArtifacts(choice, { signal: this.interruption.signal, onProgress }), renderBundle);
 }
 
-function renderBundle({ directory, kubernetes, architecture, source, artifacts, sizeBytes }: ArtifactBundleJson): string {
+function renderBundle({ directory, kubernetes, architecture, source, artifacts, sizeBytes, compressedBytes }: ArtifactBundleJson): string {
   return [
-    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} on ${architecture} from source ${source}, ${megabytes(sizeBytes)}`,
+    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} on ${architecture} from source ${source}, ${megabytes(compressedBytes ?? sizeBytes)}`,
     'next:',
     `  kubewright apply --source bundle:${directory}`,
     '',

@@ -12,6 +12,8 @@ export const artifactBundleSchema = z.strictObject({
   source: z.enum(['go', 'upstream']),
   artifacts: z.array(artifact).readonly(),
   sizeBytes: z.number().nonnegative(),
+  /** Size of the files in the folder, if they are compressed. All other sizes and digests describe their contents. */
+  compressedBytes: z.number().nonnegative().optional(),
 });
 
 export type ArtifactBundleJson = z.infer<typeof artifactBundleSchema>;

@@ -65,7 +65,7 @@ describe('machines that reach no network', () => {
 
   it('are left alone by a bundle that is damaged or incomplete, which is named with file and remedy', async () => {
     const before = await Promise.all(machines.map(machineState));
-    const file = join(bundle, 'files/kubelet/kubelet');
+    const file = join(bundle, 'files/kubelet/kubelet.gz');
     const whole = await readFile(file);
     const damaged = Buffer.from(whole);
     damaged[damaged.length >> 1]! ^= 1;

@@ -13,6 +13,7 @@ import type { PublishedProgram } from '../../artifacts/upstream/published-progra
 import { publishedPrograms } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites, publicSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
+import { cacheRoot } from '../../artifacts/cache.ts';
 import { checkIndex, readBundle } from '../../artifacts/read-bundle.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import type { Release } from '../../catalogue/release.ts';
@@ -131,7 +132,7 @@ async function bundleSource(release: Release, directory: string, signal: AbortSi
     recipes: new Map(),
     cost: '',
     countMissing: async () => 0,
-    obtain: (names = all) => readBundle(directory, index, names, signal),
+    obtain: (names = all) => readBundle(directory, index, names, { root: cacheRoot(), signal }),
   };
 }
 

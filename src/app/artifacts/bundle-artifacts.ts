@@ -23,6 +23,7 @@ export interface BundleChoice {
   readonly source?: MakerName | undefined;
   /** Hard links to the cache's files instead of copies. */
   readonly isLinked: boolean;
+  readonly isCompressed: boolean;
   /** Whether to include the packages that nodes install from their distribution. */
   readonly withPackages: boolean;
 }
@@ -31,17 +32,18 @@ export interface BundleChoice {
  * Creates a directory with everything that a deployment needs. Keeps files that are already there. Throws `artifact-failed`, `program-missing`, `local-file`.
  */
 export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactBundleJson> {
-  const { isLinked, withPackages } = choice;
+  const { isLinked, isCompressed, withPackages } = choice;
   const kubernetes = choice.file === undefined ? choice.kubernetes : (await readClusterFile(choice.file, signal)).cluster.wide.kubernetesVersion;
   const { maker: source, graph } = await settleMaker({ kubernetes, source: choice.source }, { signal, onProgress });
   const names = withPackages ? deployArtifacts : anyClusterArtifacts;
   const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
   const artifacts = names.map((name) => artifactOf(made, name));
   const directory = resolve(choice.directory);
-  const order = { kubernetes: graph.release.kubernetes, architecture: hostArchitecture(), source, artifacts, directory, isLinked };
+  const order = { kubernetes: graph.release.kubernetes, architecture: hostArchitecture(), source, artifacts, directory, isLinked, isCompressed };
   const index = await writeBundle(order, { signal, onProgress });
   const listed = index.artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes }));
-  return artifactBundleJson({ directory, kubernetes: index.kubernetes, architecture: index.architecture, source, artifacts: listed });
+  const compressedBytes = index.artifacts.reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
+  return artifactBundleJson({ directory, kubernetes: index.kubernetes, architecture: index.architecture, source, artifacts: listed, ...(isCompressed && { compressedBytes }) });
 }
 
 function artifactOf(made: ReadonlyMap<ArtifactName, Artifact>, name: ArtifactName): Artifact {
