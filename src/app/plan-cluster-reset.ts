@@ -48,7 +48,9 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
   checkConsents(context.allowed, cluster, context.only ?? [cluster.wide.name]);
   context.onProgress(`looking at ${count(fleet.size, 'machine')}`);
   const snapshot = await observeSettled(resetProbes, { ...context, fleet, controlPlanes });
-  for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
+  // The role of a machine that only the command line names is not known.
+  const listed = loaded.cluster.nodes.filter(({ name }) => context.added?.includes(name) !== true);
+  for (const line of doubtLines(listed, snapshot)) context.onProgress(line);
   if (context.only !== undefined) refuseMembers(loaded.path, { only: context.only, added: context.added }, snapshot, controlPlanes);
   const { leftBehind, ...answer } = planReset({ cluster, desired, snapshot });
   const { plan, refused, stays } = answer;

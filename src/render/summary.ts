@@ -73,9 +73,15 @@ function isHelper({ actions, gates = [] }: PlanStepJson): boolean {
 /** On a new node everything changes, so its changes are not listed. */
 function wordsOf({ on, title, actions }: PlanStepJson, members: ReadonlySet<string>): string {
   if (!('lane' in on) || !members.has(on.lane)) return title;
-  const changes = actions.flatMap(({ role, title: change }) => (role === 'goal' && change !== title ? [change] : []));
+  const changes = actions.flatMap(({ role, title: change }) => (role === 'goal' && !repeats(change, title, on.lane) ? [change] : []));
   if (changes.length === 0) return title;
   return `${title} (${changes.length > SHOWN_CHANGES ? `${changes.length} changes` : changes.join(', ')})`;
+}
+
+/** Whether a change only repeats the title of its step, perhaps with the name of the node. That name would give every node a row of its own. */
+function repeats(change: string, title: string, node: string): boolean {
+  const nameless = change.replace(`${node}'s `, 'the ').replace(` of ${node} `, ' ');
+  return change === title || (nameless !== change && nameless.startsWith(title));
 }
 
 /** Restarts of services that are already in use. */

@@ -52,7 +52,7 @@ interface MadeRelease {
 /** Made once for each release, because a sweep makes thousands of plans. */
 const madeReleases = new Map<string, MadeRelease>();
 
-function madeFor(version: string): MadeRelease {
+export function madeFor(version: string): MadeRelease {
   const known = madeReleases.get(version);
   if (known !== undefined) return known;
   const release = releaseNamed(`v${version}`);

@@ -79,3 +79,10 @@ export function anchorsOf({ text }: Page): ReadonlySet<string> {
     ),
   );
 }
+
+/** Blocks of this language below a heading, up to the next one. */
+export function blocksUnder(path: string, heading: string, language: string): readonly string[] {
+  const [, section = ''] = readRepository(path).split(`\n${heading}\n`);
+  const [own = ''] = section.split(/\n#{2,} /);
+  return [...own.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
+}

@@ -7,14 +7,7 @@ import { paintFor } from '../../src/render/paint.ts';
 import { renderPlan } from '../../src/render/plan.ts';
 import { renderSummary } from '../../src/render/summary.ts';
 import { loadCluster } from '../../src/spec/load-cluster.ts';
-import { readRepository } from './documents.ts';
-
-/** Blocks of this language below a heading. */
-function blocksUnder(path: string, heading: string, language: string): readonly string[] {
-  const [, section = ''] = readRepository(path).split(`\n${heading}\n`);
-  const [own = ''] = section.split(/\n## /);
-  return [...own.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
-}
+import { blocksUnder } from './documents.ts';
 
 const [file = ''] = blocksUnder('README.md', '## Use your own machines', 'yaml');
 const loaded = loadCluster(file, 'cluster.yaml', { minors, home: '/home/user' });

@@ -18,7 +18,8 @@ export function refuseWhatCannotBe(
   { unsupported, obscured, plan }: Pick<DeployAnswer, 'unsupported' | 'obscured'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
-    throw new AppError('refused', `${path} changes settings that a running cluster cannot change; nothing was changed`, {
+    const what = areOfNodes(unsupported) ? `the nodes cannot change as ${path} asks` : `${path} changes settings that a running cluster cannot change`;
+    throw new AppError('refused', `${what}; nothing was changed`, {
       details: unsupported.map(({ where, why }) => `${where}: ${why}`),
       hint: howToGoOn(path, unsupported),
     });
@@ -42,11 +43,13 @@ export function refuseWhatCannotBe(
   if (plan !== undefined) refuseDuringCaRotation(plan, snapshot);
 }
 
+const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean => unsupported.every(({ where }) => where.startsWith('node '));
+
 /** The hint. If only options are missing, it contains the exact command. */
 function howToGoOn(path: string, unsupported: DeployAnswer['unsupported']): string {
   const options = unsupported.flatMap(({ option }) => option ?? []);
   // Each problem of a node contains its own advice, and the file is right.
-  if (options.length < unsupported.length && unsupported.every(({ where }) => where.startsWith('node '))) return 'fix what is listed for each node, then run the command again';
+  if (options.length < unsupported.length && areOfNodes(unsupported)) return 'fix what is listed for each node, then run the command again';
   if (options.length < unsupported.length) return 'change these values in the file back to those of the cluster, then run the command again';
   return `if ${options.length === 1 ? 'it' : 'they'} will not come back: kubewright apply -f ${quote(path)} ${options.join(' ')}`;
 }

@@ -122,7 +122,7 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
     return refusalOf(change)(`the machine in the file has no node, and a node with this name still runs elsewhere: ${alive}`);
   }
   if (context.reinstalled?.has(node) === false) return { leftOut, node: to };
-  const changes = 'its machine was reinstalled or replaced. The old node leaves the cluster, and the machine joins';
+  const changes = 'has a reinstalled or replaced machine. The old node leaves the cluster, and the machine joins';
   return { node, role, lane, successor: to, isDown: true, consent: 'reinstalled', what: changes };
 }
 

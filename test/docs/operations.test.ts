@@ -1,0 +1,94 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { readClusterFile } from '../../src/app/files/cluster-file.ts';
+import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
+import { VirtualClock } from '../../src/engine/virtual-clock.ts';
+import { KUBELET_CONFIG } from '../../src/facts/kubernetes-paths.ts';
+import { laneId } from '../../src/plan/plan.ts';
+import { applyOn } from '../../src/sim/deployment.ts';
+import { copyWorld } from '../../src/sim/grow-world.ts';
+import { settleWorld } from '../../src/sim/sim-controllers.ts';
+import { SimMachine } from '../../src/sim/sim-machine.ts';
+import { SimWorld } from '../../src/sim/sim-world.ts';
+import { blocksUnder } from './documents.ts';
+import { simulatedVerbs } from './simulated-verbs.ts';
+
+const FILE = `apiVersion: kubewright.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: docs
+spec:
+  kubernetes:
+    version: 1.36.3
+  nodes:
+    - { name: cp-1, address: 10.0.0.11, role: control-plane }
+    - { name: cp-2, address: 10.0.0.12, role: control-plane }
+    - { name: cp-3, address: 10.0.0.13, role: control-plane }
+    - { name: w-1, address: 10.0.0.21, role: worker }
+    - { name: w-2, address: 10.0.0.22, role: worker }
+`;
+const directory = mkdtempSync(join(tmpdir(), 'kw-operations-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const path = join(directory, 'cluster.yaml');
+writeFileSync(path, FILE);
+const loaded = await readClusterFile(path, new AbortController().signal);
+const deployed = new SimWorld(loaded.cluster, new VirtualClock());
+await applyOn(deployed, loaded);
+
+/** What the reader has done before the commands of a section. */
+interface Situation {
+  readonly file?: string;
+  readonly happens?: (world: SimWorld) => unknown;
+  /** Of each command. Default: all succeed. */
+  readonly exitCodes?: readonly number[];
+}
+
+async function run(world: SimWorld, line: string) {
+  const { exitCode, stdout, stderr } = await runOnBench([...line.split(' ').slice(1), '-f', path], { verbs: simulatedVerbs(world), isTerminal: true, agrees: true });
+  return { exitCode, printed: `${stderr}${stdout}`.replaceAll(path, 'cluster.yaml') };
+}
+
+const situations: Readonly<Record<string, Situation>> = {
+  '## Add a node': { happens: ({ machines }) => machines.set(laneId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
+  '## Remove a node': { file: FILE.replace(/.*w-2.*\n/, '') },
+  '## Remove a dead node': { happens: (world) => world.machine('w-2').cut() },
+  '### Free a machine that is back': {
+    happens: async (world) => {
+      world.machine('cp-2').cut();
+      settleWorld(world);
+      await run(world, 'kubewright node remove --dead cp-2');
+      world.machine('cp-2').boot();
+    },
+  },
+  '## Change the address, role or name of a node': {
+    file: FILE.replace('10.0.0.11', '10.0.0.81'),
+    happens: (world) => world.machine('cp-1').setAddresses('10.0.0.11', '10.0.0.81'),
+  },
+  '## Reinstall or replace a machine': { happens: (world) => world.machine('w-1').reinstall() },
+  '## Work with a control plane that is down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
+  '## Change settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
+  '## Find and undo manual changes': { happens: (world) => world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`) },
+  '## Upgrade the cluster': { file: FILE.replace('1.36.3', '1.37.2') },
+};
+
+const blocksOf = (heading: string, language: string): readonly string[] => blocksUnder('docs/operations.md', heading, language);
+
+it.each(Object.entries(situations))('%s: the commands work, and print what the page shows', async (heading, { file = FILE, happens, exitCodes = [] }) => {
+  const world = copyWorld(deployed, loaded.cluster);
+  writeFileSync(path, file);
+  await happens?.(world);
+  settleWorld(world);
+  let all = '';
+  const commands = blocksOf(heading, 'sh').flatMap((block) => block.trim().split('\n'));
+  for (const [index, line] of commands.entries()) {
+    const { exitCode, printed } = await run(world, line);
+    expect({ line, exitCode, printed }).toMatchObject({ exitCode: exitCodes[index] ?? 0 });
+    all += printed;
+  }
+  const shown = blocksOf(heading, 'text').flatMap((block) => block.split('...\n'));
+  expect(shown).not.toEqual([]);
+  for (const part of shown) expect(all).toContain(part);
+  expect((await run(world, 'kubewright plan')).printed).toContain('nothing to do');
+});

@@ -1,0 +1,45 @@
+import { applyCluster } from '../../src/app/apply-cluster.ts';
+import * as clusterFile from '../../src/app/files/cluster-file.ts';
+import * as editedFile from '../../src/app/files/save-edited-file.ts';
+import type { Reach } from '../../src/app/look/look-at-leaving.ts';
+import * as reset from '../../src/app/plan-cluster-reset.ts';
+import { planWithArtifacts } from '../../src/app/plan-cluster.ts';
+import type { Verbs } from '../../src/cli/verbs.ts';
+import { reportJson } from '../../src/contract/report.ts';
+import { laneId } from '../../src/plan/plan.ts';
+import { madeFor } from '../../src/sim/deployment.ts';
+import { SimOperator } from '../../src/sim/sim-operator.ts';
+import type { SimWorld } from '../../src/sim/sim-world.ts';
+
+/** The verbs of one command line, with a real cluster file and simulated machines. The checks after a run need pods, so they find nothing here. */
+export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
+  const { clock } = world;
+  const operator = new SimOperator(world);
+  const reach: Reach = (wanted) =>
+    new Map(
+      wanted.flatMap(({ name, address }) =>
+        [...world.machines].filter(([, machine]) => machine.hasAddress(address)).map(([lane]) => [laneId(name), operator.fleet.get(lane)!] as const),
+      ),
+    );
+  return {
+    clusterFile: async () => clusterFile,
+    editedFile: async () => editedFile,
+    openFleet: async () => ({
+      openFleet: ({ nodes }) => ({
+        fleet: reach(nodes.map(({ name, address }) => ({ name, address: address.openFor(name) }))),
+        reach,
+        [Symbol.asyncDispose]: async () => operator.kill(),
+      }),
+    }),
+    plan: async () => ({ planCluster: (loaded, context) => clock.drive(planWithArtifacts(loaded, madeFor, context)) }),
+    reset: async () => ({ ...reset, planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)) }),
+    apply: async () => ({
+      applyCluster: (planned, context) => {
+        world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
+        const openJournal = () => ({ path: 'memory', append: () => undefined, close: () => undefined });
+        return clock.drive(applyCluster(planned, { ...context, clock, openJournal, packing: { packed: async () => undefined, discard: async () => undefined } }));
+      },
+    }),
+    verifyApplied: async () => ({ verifyApplied: async () => ({ report: reportJson([], []), exitCode: 0 }) }),
+  };
+}
