@@ -231,7 +231,8 @@ async function refuseUnallowed(answer: DeployAnswer, { cluster }: Snapshot, cont
   for (const line of answer.risks) onProgress(line);
   const asked = cluster.state === 'known' ? fleet.get(cluster.value.via) : undefined;
   if (asked === undefined) return;
-  await Promise.all([refuseBlockedDrains(answer, asked, signal), consents === undefined ? undefined : refuseRejectedPods(answer.plan, asked, signal)]);
+  const [waiting] = await Promise.all([refuseBlockedDrains(answer, asked, signal), consents === undefined ? undefined : refuseRejectedPods(answer.plan, asked, signal)]);
+  for (const line of waiting) onProgress(line);
 }
 
 /** The parts of a runnable plan that come from the cluster file. */

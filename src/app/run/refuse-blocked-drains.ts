@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { blockedEvictions } from '../../facts/decisions/blocked-evictions.ts';
+import { blockedEvictions, waitingEvictions } from '../../facts/decisions/blocked-evictions.ts';
 import type { Budget, DrainedPod } from '../../facts/decisions/blocked-evictions.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { DeployAnswer } from '../../planners/plan-deploy.ts';
@@ -47,27 +47,28 @@ interface Drains {
   readonly canWait: boolean;
 }
 
-/** Throws `refused` with every pod that cannot leave its node, for all nodes that the plan drains, before anything is cordoned. `host` is a control plane. */
-export async function refuseBlockedDrains({ plan, removals }: Pick<DeployAnswer, 'plan' | 'removals'>, host: Host, signal: AbortSignal): Promise<void> {
+/**
+ * Throws `refused` with every pod that cannot leave its node, for all nodes that the plan drains, before anything is cordoned. `host` is a control plane.
+ * Returns lines about drains that have to wait for new pods.
+ */
+export async function refuseBlockedDrains({ plan, removals }: Pick<DeployAnswer, 'plan' | 'removals'>, host: Host, signal: AbortSignal): Promise<readonly string[]> {
   const leaving = removals.filter(({ isDown }) => !isDown).map(({ node }) => node);
   const drained = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'node-drained' ? [action.node] : [])));
-  await refuseDrains({ nodes: leaving, canWait: false }, host, signal);
-  await refuseDrains({ nodes: drained.filter((node) => !leaving.includes(node)), canWait: true }, host, signal);
+  const ofRemovals = await refuseDrains({ nodes: leaving, canWait: false }, host, signal);
+  return [...ofRemovals, ...(await refuseDrains({ nodes: drained.filter((node) => !leaving.includes(node)), canWait: true }, host, signal))];
 }
 
-async function refuseDrains({ nodes, canWait }: Drains, host: Host, signal: AbortSignal): Promise<void> {
-  if (nodes.length === 0) return;
+async function refuseDrains({ nodes, canWait }: Drains, host: Host, signal: AbortSignal): Promise<readonly string[]> {
+  if (nodes.length === 0) return [];
   const list = (...words: readonly string[]): string => kubectl('--request-timeout=10s', 'get', '-A', '-o', 'json', ...words);
   const questions = [list('poddisruptionbudgets'), ...nodes.map((node) => list('pods', '--field-selector', `spec.nodeName=${node}`))];
   const answer = await host.read(`set -eu\n${OWN_API_SERVER}\n${questions.join(`\nprintf '\\036'\n`)}`, { signal, timeoutMs: TIMEOUT_MS });
   const [budgets = '', ...pods] = answer.split('\u001E');
   const items = <T>(text: string): readonly T[] => (JSON.parse(text) as { readonly items: readonly T[] }).items;
   const leaving = pods.flatMap((text) => items<PodJson>(text)).flatMap(drainedPod);
-  const blocked = blockedEvictions(
-    leaving,
-    items<BudgetJson>(budgets).map((budget) => budgetOf(budget, canWait)),
-  );
-  if (blocked.length === 0) return;
+  const limits = items<BudgetJson>(budgets).map((budget) => budgetOf(budget, canWait));
+  const blocked = blockedEvictions(leaving, limits);
+  if (blocked.length === 0) return waitingEvictions(leaving, limits);
   throw new AppError('refused', `some pods cannot move away from ${[...new Set(blocked.map(({ node }) => node))].join(', ')}; nothing was changed`, {
     details: blocked.map(({ node, pod, why }) => `${node}: pod ${pod}: ${why}`),
     hint: 'fix what is listed for each pod, then run the command again',

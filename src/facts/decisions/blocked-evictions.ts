@@ -42,6 +42,19 @@ export function blockedEvictions(pods: readonly DrainedPod[], budgets: readonly 
   });
 }
 
+/** Budgets with more pods on one node than may leave at once, one line each. That is normal, unless the other nodes cannot run these pods. */
+export function waitingEvictions(pods: readonly DrainedPod[], budgets: readonly Budget[]): readonly string[] {
+  return budgets.flatMap((budget) => {
+    const { namespace, name, disruptionsAllowed } = budget;
+    const counts = new Map<string, number>();
+    for (const pod of pods) if (pod.isReady && isOf(budget, pod)) counts.set(pod.node, (counts.get(pod.node) ?? 0) + 1);
+    const words = `the disruption budget ${namespace}/${name}, which lets ${disruptionsAllowed} leave at a time`;
+    return [...counts].flatMap(([node, count]) =>
+      count > disruptionsAllowed ? [`${node} has ${count} pods of ${words}. The drain ends only if their replacements become ready on other nodes`] : [],
+    );
+  });
+}
+
 function whyBlocked(pod: DrainedPod, budgets: readonly Budget[]): string | undefined {
   const names = budgets.map(({ name }) => name).join(' and ');
   if (pod.owner === undefined) return 'no controller would start it again on another node. Delete it first if you do not need it';

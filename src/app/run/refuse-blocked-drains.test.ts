@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import type { Host } from '../../hosts/host.ts';
+import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import { refuseBlockedDrains } from './refuse-blocked-drains.ts';
+
+const pod = (name: string) => ({
+  metadata: { name, namespace: 'shop', ownerReferences: [{ kind: 'ReplicaSet' }] },
+  spec: { nodeName: 'w-1' },
+  status: { conditions: [{ type: 'Ready', status: 'True' }] },
+});
+const removal = { plan: { steps: [] }, removals: [{ node: 'w-1', isDown: false }] } as unknown as DeployAnswer;
+
+it.each([
+  [1, ['w-1 has 2 pods of the disruption budget shop/web, which lets 1 leave at a time. The drain ends only if their replacements become ready on other nodes']],
+  [2, []],
+])('adds up the pods of a budget that allows %i', async (disruptionsAllowed, lines) => {
+  const budget = { metadata: { name: 'web', namespace: 'shop' }, spec: { selector: {} }, status: { disruptionsAllowed } };
+  const host = { read: async () => [[budget], [pod('a'), pod('b')]].map((items) => JSON.stringify({ items })).join('\u001E') } as unknown as Host;
+  expect(await refuseBlockedDrains(removal, host, new AbortController().signal)).toEqual(lines);
+});
