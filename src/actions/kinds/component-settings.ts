@@ -51,7 +51,7 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   words: ({ component, path }) => `write ${path}; the kubelet starts ${component} with it`,
   details: ({ component, path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
-    restarts: component === 'etcd' ? 'etcd, kubelet' : component,
+    restarts: component,
   }),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) => {

@@ -21,7 +21,7 @@ beforeEach(() => {
   for (const { name } of upgrade.pods) writeFileSync(root.at(MANIFESTS, `${name}.yaml`), `old ${name}`, { mode: 0o600 });
   root.standIn('kubeadm', `for name in etcd kube-apiserver; do echo "new $name" > ${root.at(MANIFESTS)}/$name.yaml; done`);
   root.standIn('sleep');
-  root.standIn('systemctl');
+  root.standIn('ss');
 });
 afterEach(() => root.remove());
 
@@ -74,5 +74,16 @@ it("removes the copies of etcd's data before the proof, which may fail", () => {
 it('renews the certificates of an etcd that keeps running', () => {
   root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
   expect(run({ ...upgrade, keepsEtcd: true })).toMatchObject({ exitCode: 0 });
-  expect(root.calls().filter((call) => /certs renew|^systemctl/.test(call))).toEqual(['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`));
+  expect(root.calls().filter((call) => call.includes('certs renew'))).toEqual(['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`));
+});
+
+it("closes the kubelet's hanging connections while etcd is gone", () => {
+  writeFileSync(root.at('/etc/kubernetes/kubelet.conf'), '    server: https://10.0.0.11:6443\n');
+  root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
+  root.standIn('ss', `touch ${root.at('closed')}`);
+  // An etcd of another test must not count.
+  root.standIn('readlink', 'echo $$');
+  root.standIn('kubeadm', `timeout 20 sh -c 'until [ -e ${root.at('closed')} ]; do /bin/sleep 0.05; done'`);
+  expect(run()).toMatchObject({ exitCode: 0 });
+  expect(root.calls()).toContain('ss --kill --tcp state established dst 10.0.0.11:6443');
 });
