@@ -5,13 +5,12 @@ import { planSchema } from '../../src/contract/plan.ts';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { writeFloorWork } from './floor-work.ts';
-import { labHosts } from './lab-work.ts';
+import { labHosts, ROUNDS } from './lab-work.ts';
 import { middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
 
 const LAB = 'kwfloor';
 const SUBNET = '10.88.239.0/24';
-const ROUNDS = 3;
 const TOOL = 'bin/kubewright';
 const CLUSTER_FILE = 'cluster.yaml';
 

@@ -2,6 +2,9 @@ import { runProgram } from '../../src/process/run-program.ts';
 
 const TOOL = 'bin/kubewright';
 
+/** How often a measurement on a lab is repeated. */
+export const ROUNDS = Number(process.env['KUBEWRIGHT_BENCH_ROUNDS'] ?? 3);
+
 /** Flags of API servers. Without them, open watches keep an API server for half a minute. */
 export const QUICK_END = { 'shutdown-send-retry-after': 'true', 'shutdown-delay-duration': '5s' };
 

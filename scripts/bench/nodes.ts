@@ -7,11 +7,10 @@ import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { READY_STEP } from '../../src/planners/addons/plan-addons.ts';
 import { round1 } from './run-timed.ts';
-import { QUICK_END } from './lab-work.ts';
+import { QUICK_END, ROUNDS } from './lab-work.ts';
 
 const LAB = 'kwchanges';
 const SUBNET = '10.88.238.0/24';
-const ROUNDS = 3;
 const TOOL = 'bin/kubewright';
 const WORKER = 'w-2';
 const CONTROL_PLANE = 'cp-1';

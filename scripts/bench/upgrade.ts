@@ -5,13 +5,12 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import { QUICK_END, labHosts } from './lab-work.ts';
+import { QUICK_END, labHosts, ROUNDS } from './lab-work.ts';
 import { middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
 
 const LAB = 'kwuptime';
 const SUBNET = '10.88.230.0/24';
-const ROUNDS = 3;
 const TOOL = 'bin/kubewright';
 const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
 const PROGRAMS = ['kubeadm', 'kubelet', 'kubectl'];
