@@ -17,7 +17,7 @@ import { kindOf } from './kinds.ts';
  *   static pod.
  * - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
  * - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it. `kw_program_back LINK` undoes that within the same step.
- * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds.
+ * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. `$kw_pause` sets the seconds between tries.
  * - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-shell.ts`).
  * - `kw_unmount DIRECTORY`: unmounts everything below the directory.
  * - `kw_pids NAME`: see `shell/pod-processes.ts`.
@@ -44,14 +44,14 @@ kw_put_secret() {
   kw_replace "$1" "$2" "$3"
 }
 kw_replace() {
-  beside=$(dirname "$1")/.$(basename "$1").kubewright-new; rm -f "$beside"
+  beside=\${1%/*}/.\${1##*/}.kubewright-new; rm -f "$beside"
   (umask 077; cp "$KW_IN/new" "$beside")
   chown "\${3:-root:root}" "$beside"; chmod "$2" "$beside"
   mv -fT "$beside" "$1"; rm -f "$KW_IN/new"
 }
 kw_program() {
   kw_ledger "$4" program "$2"
-  kw_mkdir "$(dirname "$3")"; kw_mkdir "$(dirname "$4")"
+  kw_mkdir "\${3%/*}"; kw_mkdir "\${4%/*}"
   if [ -f "$1" ]; then chmod 0755 "$1"; chown root:root "$1"; mv -f "$1" "$3"; fi
   [ -f "$3" ] || { printf '%s is neither uploaded nor in the store\\n' "$4"; exit 1; }
   readlink "$4" > "$KW_IN/was-\${4##*/}" || :
@@ -69,7 +69,7 @@ kw_unmount() {
 }
 kw_until() {
   end=$(($(date +%s) + $1)); awaited=$2; shift 2
-  until "$@"; do [ "$(date +%s)" -lt "$end" ] || { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep 0.5; done
+  until "$@"; do [ "$(date +%s)" -lt "$end" ] || { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
 }`;
 
 export interface CompiledStep {

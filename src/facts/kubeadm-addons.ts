@@ -10,16 +10,16 @@ interface AddonParts {
 }
 
 /** Objects that `kubeadm init phase addon` creates. */
-const PARTS = {
+export const KUBEADM_ADDONS = {
   coredns: { workload: 'kube-system/Deployment/coredns', configMap: 'kube-system/coredns', service: DNS_SERVICE },
   'kube-proxy': { workload: 'kube-system/DaemonSet/kube-proxy', configMap: 'kube-system/kube-proxy' },
 } as const satisfies Readonly<Record<string, AddonParts>>;
 
-export type KubeadmAddon = keyof typeof PARTS;
+export type KubeadmAddon = keyof typeof KUBEADM_ADDONS;
 
 /** Objects of an add-on that the cluster lacks, as `namespace/Kind/name`. */
 export function missingParts({ workloads, configMaps, services }: Pick<ClusterFacts, 'workloads' | 'configMaps' | 'services'>, addon: KubeadmAddon): readonly string[] {
-  const { workload, configMap, service }: AddonParts = PARTS[addon];
+  const { workload, configMap, service }: AddonParts = KUBEADM_ADDONS[addon];
   return [
     ...(workload in workloads ? [] : [workload]),
     ...(configMap in configMaps ? [] : [configMap.replace('/', '/ConfigMap/')]),
@@ -29,7 +29,7 @@ export function missingParts({ workloads, configMaps, services }: Pick<ClusterFa
 
 /** The cluster after kubeadm has created the add-on again. Changes that kubewright had made to its workload are lost. */
 export function withAddon({ workloads, configMaps, services }: ClusterFacts, addon: KubeadmAddon): Partial<ClusterFacts> {
-  const { workload, configMap, service }: AddonParts = PARTS[addon];
+  const { workload, configMap, service }: AddonParts = KUBEADM_ADDONS[addon];
   return {
     workloads: { ...workloads, [workload]: { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] } },
     configMaps: { [configMap]: {}, ...configMaps },

@@ -55,6 +55,7 @@ import type { IsContent, Scene } from './scene.ts';
 import { joinStateOf, laneOfNode, traitProbes } from './scene.ts';
 import type { DeployPlan } from './step-types.ts';
 import { after, finished } from './step-types.ts';
+import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -149,7 +150,9 @@ function draftDeploy(input: DeployInput): Draft {
   const notes: QuorumNotes = { refused: [], risks: [] };
   const leaving = { ...departuresOf(sorted.removals, contexts), notes };
   const down = sorted.removals.filter(({ isDown }) => isDown);
-  offerSavedEtcd(scene, contexts.filter(isControlPlane), { removals: sorted.removals, notes });
+  const saveEtcd = (): void => offerSavedEtcd(scene, contexts.filter(isControlPlane), { removals: sorted.removals, notes });
+  // Members that are down leave before the preparations, all others after them.
+  if (down.length > 0) saveEtcd();
   for (const removal of down) planDownMember(board, removal, notes);
   if ('living' in start)
     planDeparted(
@@ -165,6 +168,7 @@ function draftDeploy(input: DeployInput): Draft {
     staying,
     down.map(({ node }) => memberStep(node)),
   );
+  if (down.length === 0) saveEtcd();
   if ('obscured' in start) return { board, changes, ...sorted, risks: [], obscured: start.obscured };
   const hosts = knownHosts(snapshot).map(([, facts]) => facts);
   planMembership(scene, { contexts, concerned }, { start, hosts, leaving, upgrade: upgradeIn(changes, { rollout: cluster.rollout, until }) });
@@ -332,7 +336,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
     ...names.flatMap((name) => [...mendSteps(name), joinStep(name), proveStep(name)]),
     ...[...leaving.dead, ...leaving.forGood].map(({ node }) => forgetStep(node)),
   ];
-  planSettled(scene, names, after(...settled));
+  planSettled(scene, names, after(...settled), upgrading === undefined ? [] : [KUBEADM_ADDONS['kube-proxy'].workload]);
   planRestored(scene, concerned.filter(isControlPlane), [...settled, ...names.map(certificateStep), READY_STEP]);
   planRevocation(scene, [...(begun.length === 0 ? [TOKEN_STEP] : inits), ...names.map(joinStep)]);
 }

@@ -6,8 +6,9 @@ import type { QuorumNotes } from './remove-node.ts';
 import { SAVED_STEP } from './remove-node.ts';
 import type { Scene } from './scene.ts';
 import { laneOfNode } from './scene.ts';
-import { means } from './step-types.ts';
+import { after, means } from './step-types.ts';
 import { etcdWords, lastHealthy } from './upgrade/save-etcd.ts';
+import { prepareStep } from './prepare.ts';
 
 /**
  * Offers a step that saves etcd before the first member leaves, on a control plane that stays and that kubewright reaches. The next removal replaces the snapshot. If there is no such
@@ -32,6 +33,8 @@ export function offerSavedEtcd(
     id: SAVED_STEP,
     title: `save etcd in ${SNAPSHOT_DIR}`,
     on: { lane: laneOfNode(chosen) },
+    // Drains wait for the preparation, so the snapshot must not delay it.
+    needs: after(...[prepareStep(chosen.node.name)].filter((step) => scene.board.has(step))),
     actions: [means({ kind: 'etcd-saved', node: chosen.node.name, name: `before-removal-${etcdWords(scene, chosen)}` })],
   });
 }

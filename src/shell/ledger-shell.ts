@@ -64,7 +64,7 @@ kw_others() {
   {
     for task in ${TASKS_DIR}/*/*; do [ ! -d "$task" ] || printf '%s\\n' "\${task#${TASKS_DIR}/}"; done
     if [ -S ${RUNTIME_SOCKET} ] && command -v ctr > /dev/null; then
-      for space in $(timeout 10 ctr namespaces ls -q 2>/dev/null); do timeout 10 ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
+      for space in $(timeout 10 ctr namespaces ls -q 2>/dev/null); do [ "$space" = k8s.io ] || timeout 10 ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
     fi
   } | sed '/^k8s\\.io\\//d' | sort -u | tr '\\n' ' '
 }

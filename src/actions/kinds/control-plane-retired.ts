@@ -4,6 +4,7 @@ import { handOverShell } from '../../shell/etcd-shell.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withFile } from '../predict.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
 
 /**
  * A control plane whose API server, controller manager and scheduler have stopped cleanly, and whose etcd member is not the leader. The member still runs,
@@ -20,6 +21,17 @@ const API_SERVER = manifestPath('kube-apiserver');
 /** An API server with open watches needs 30 s to end, and its pod has 30 s more. */
 const ENDED_WITHIN_SECONDS = 90;
 
+/**
+ * Waits until the API server no longer needs its etcd. With `shutdown-send-retry-after`, it closes its port after its last request, and then only waits for idle connections. Without
+ * it, requests continue until the process ends (apiserver, `server/genericapiserver.go`).
+ */
+const AWAIT_END = `is_closed() { ports=$(ss -Hltn 'sport = :${API_SERVER_PORT}') && [ -z "$ports" ]; }
+is_done() { [ ! -e "/proc/$1/exe" ] || { [ "$closes_last" = true ] && is_closed; }; }
+for server in $(kw_pids kube-apiserver); do
+  closes_last=$(tr '\\0' '\\n' < "/proc/$server/cmdline" | sed -n 's/^--shutdown-send-retry-after=//p' | tail -n 1)
+  kw_pause=0.1 kw_until ${ENDED_WITHIN_SECONDS} 'the API server to stop' is_done "$server"
+done`;
+
 export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
   words: ({ node }) => `hand over the leadership of etcd, and stop the API server of ${node}`,
   details: ({ node }) => ({ restarts: `the API server, controller manager and scheduler of ${node}, which stop for good` }),
@@ -34,8 +46,7 @@ export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
     // Removes the API server's manifest last, because the next run takes its absence as done.
     shell: `${handOverShell(node)}
 rm -f ${[...SERVED.filter((path) => path !== API_SERVER), API_SERVER].map(quote).join(' ')}
-stopped() { [ -z "$(crictl ps --quiet --name '^kube-apiserver$' 2>/dev/null)" ]; }
-kw_until ${ENDED_WITHIN_SECONDS} 'the API server to stop' stopped`,
+${AWAIT_END}`,
     inputs: [],
   }),
   predict: (_action, view) => SERVED.reduce((seen, path) => withFile(seen, path, { type: 'absent' }), view),

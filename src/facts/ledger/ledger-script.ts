@@ -7,7 +7,7 @@ const FIELDS = `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z
 const NOW = `
 kw_file() {
   if [ -L "$1" ]; then printf 'link %s|' "$(readlink "$1")"
-  elif [ -f "$1" ]; then printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "$(sha256sum < "$1" | cut -d' ' -f1)"
+  elif [ -f "$1" ]; then digest=$(sha256sum < "$1"); printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "\${digest%% *}"
   elif [ -d "$1" ]; then printf 'directory|'
   else printf 'absent|'
   fi

@@ -70,12 +70,12 @@ export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: r
 
 /**
  * Drafts the last step, which waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not
- * wait.
+ * wait. `upgraded`: more workloads whose pods this run replaces.
  */
-export function planSettled(scene: Scene, nodes: readonly string[], joins: readonly Need[]): void {
+export function planSettled(scene: Scene, nodes: readonly string[], joins: readonly Need[], upgraded: readonly string[] = []): void {
   const { wide, board } = scene;
   if (wide.network.plugin === 'none') return;
-  const workloads = [FLANNEL_WORKLOAD, ...policyWorkloads(scene), COREDNS_WORKLOAD, ...(wide.metricsServer ? [METRICS_SERVER_WORKLOAD] : [])];
+  const workloads = [...upgraded, FLANNEL_WORKLOAD, ...policyWorkloads(scene), COREDNS_WORKLOAD, ...(wide.metricsServer ? [METRICS_SERVER_WORKLOAD] : [])];
   board.add({
     id: READY_STEP,
     title: 'wait for the nodes and the add-ons',

@@ -73,8 +73,9 @@ objection() {
 # Succeeds if it approved something, or if the cluster does not answer yet.
 look() {
   [ -e ${ADMIN_CONF} ] || return 0
-  ${get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`)} > "$d/addresses" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
   ${get('certificatesigningrequests', '--field-selector', 'spec.signerName=kubernetes.io/kubelet-serving', '-o', `go-template=${REQUESTS}`)} > "$d/requests" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
+  [ -s "$d/requests" ] || return 1
+  ${get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`)} > "$d/addresses" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
   # The newest of each node: one that floods the cluster with requests costs no more than any other.
   sort "$d/requests" | awk '{ newest[$1] = $0 } END { for (user in newest) print newest[user] }' > "$d/newest"
   found=1
