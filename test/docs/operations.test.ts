@@ -66,6 +66,16 @@ const situations: Readonly<Record<string, Situation>> = {
     file: FILE.replace('10.0.0.11', '10.0.0.81'),
     happens: (world) => world.machine('cp-1').setAddresses('10.0.0.11', '10.0.0.81'),
   },
+  '### Move a node with one command': { happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91') },
+  '### Change a role or a name': {
+    file: FILE.replace('10.0.0.21, role: worker', '10.0.0.21, role: control-plane').replace('w-2', 'db-1'),
+    // The simulation finds the machine of a node by its name.
+    happens: (world) => {
+      world.machines.set(laneId('db-1'), Object.assign(world.machine('w-2'), { name: 'db-1' }));
+      world.machines.delete(laneId('w-2'));
+    },
+  },
+  '### Put another machine in its place': { happens: ({ machines }) => machines.set(laneId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
   '## Reinstall or replace a machine': { happens: (world) => world.machine('w-1').reinstall() },
   '## Work with a control plane that is down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
   '## Change settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
@@ -84,7 +94,7 @@ it.each(Object.entries(situations))('%s: the commands work, and print what the p
   const commands = blocksOf(heading, 'sh').flatMap((block) => block.trim().split('\n'));
   for (const [index, line] of commands.entries()) {
     const { exitCode, printed } = await run(world, line);
-    expect({ line, exitCode, printed }).toMatchObject({ exitCode: exitCodes[index] ?? 0 });
+    expect(exitCode, `${line}\n${printed}`).toBe(exitCodes[index] ?? 0);
     all += printed;
   }
   const shown = blocksOf(heading, 'text').flatMap((block) => block.split('...\n'));
