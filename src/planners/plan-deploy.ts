@@ -56,6 +56,7 @@ import { joinStateOf, laneOfNode, traitProbes } from './scene.ts';
 import type { DeployPlan } from './step-types.ts';
 import { after, finished } from './step-types.ts';
 import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
+import { upgradeProbe } from '../actions/kinds/kubeadm-upgraded.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -106,6 +107,7 @@ const startProbes: readonly ProbeRequest[] = [
   ...joinProbes,
   ...traitProbes,
   restoreProbe,
+  upgradeProbe,
   { probe: 'file', path: CLUSTER_CA, text: true },
   { probe: 'file', path: REGISTRY_LIST, text: true },
   ...patchPaths.map((path) => ({ probe: 'file', path, text: true }) as const),

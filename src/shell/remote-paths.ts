@@ -48,3 +48,6 @@ export const END_TRAFFIC = '/usr/local/lib/kubewright/end-traffic';
 export const INPUTS_DIR = '/run/kubewright/inputs';
 /** Where the API proxy answers questions about its upstreams. Only root can ask. */
 export const API_PROXY_SOCKET = '/run/kubewright/api-proxy.sock';
+
+/** The old manifests of a control plane during its upgrade. While the directory exists, that upgrade is not finished. */
+export const UPGRADE_DIR = `${STATE_DIR}/upgrade`;

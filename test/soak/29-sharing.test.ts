@@ -36,6 +36,14 @@ describe('nodes that share files', () => {
       deadlineMs: SETTLED_MS,
     });
 
+  it('get each file from the workstation only once', async () => {
+    const { exitCode, stdout, stderr } = await apply();
+    expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);
+    expect(stderr).not.toContain('could not download files from other nodes');
+    expect((await uplinkOf(SHARING_LAB.name)).sentBytes()).toBeLessThan(350e6);
+    await cleanEverywhere();
+  });
+
   it('finish although one sends wrong bytes, one hangs and one dies while it serves', async () => {
     await (await uplinkOf(SHARING_LAB.name)).limit(100);
     const machine = (name: string): Machine => machines.find((each) => each.name === name)!;

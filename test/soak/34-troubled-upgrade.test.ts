@@ -14,22 +14,23 @@ import { UpgradedCluster } from '../lab-support/upgraded-cluster.ts';
 const [FROM, TO] = ['1.36.3', '1.37.3'] as const;
 const REPLACED = ['cp-4', 'cp-5', 'cp-6'];
 const KILLS = 10;
-/** The machine loses its power during these steps. */
-const CUT_IN = ['cp-2/upgrade', 'w-1/upgrade-kubelet'];
+/** The machine loses its power when the step prints this: with all manifests new but kubeadm unfinished, and with a new kubelet that has not run yet. */
+const CUTS: Readonly<Record<string, RegExp>> = { 'cp-2/upgrade': /Moving new manifest to \S+kube-scheduler/, 'w-1/upgrade-kubelet': /install \S+kubelet/ };
+const CUT_IN = Object.keys(CUTS);
 
 /** Each test continues with the cluster of the test before. Random moments are printed. */
 describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
   const cluster = new UpgradedCluster(TROUBLED_UPGRADE_LAB, { versions: [FROM, TO], nodes: [...REPLACED, 'w-1', 'w-2'] });
   const memberLists = () => Promise.all(cluster.controlPlanes.map(etcdMembers));
 
-  /** Starts apply. Returns some time after the first of these steps has started, at the latest when it ends. */
-  function applyUntil(steps: readonly string[], delayMs: number): Promise<Running> {
+  /** Starts apply. Returns some time after the first of these steps has started, at the latest when it ends or prints `words`. */
+  function applyUntil(steps: readonly string[], delayMs: number, words?: RegExp): Promise<Running> {
     return new Promise((resolve, reject) => {
       const onLine = (line: string): void => {
         const event = JSON.parse(line) as EventJson;
         if (!('step' in event) || !steps.includes(event.step)) return;
         if (event.type === 'step.started') AbortSignal.timeout(delayMs).addEventListener('abort', () => resolve(running));
-        if (event.type === 'step.finished') resolve(running);
+        if (event.type === 'step.finished' || words?.test(line) === true) resolve(running);
       };
       const running = startKubewright(['apply', '-f', cluster.file, '--yes', '--no-verify', '--source', 'go', '-o', 'json'], { onLine });
       running.ended.then(({ exitCode, stdout, stderr }) => reject(new Error(`apply ended with ${exitCode} before ${steps[0]}\n${stdout.slice(-4000)}\n${stderr}`)), reject);
@@ -71,14 +72,15 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
     const troubled = steps.filter((id) => killedIn.includes(id) || CUT_IN.includes(id));
     expect(troubled).toHaveLength(KILLS + CUT_IN.length);
     for (const step of troubled) {
-      const delayMs = randomInt(step.endsWith('/upgrade') ? 40_000 : 2000);
-      const { child, ended } = await applyUntil(steps.slice(steps.indexOf(step)), delayMs);
+      const words = CUTS[step];
+      const delayMs = words === undefined ? randomInt(step.endsWith('/upgrade') ? 60_000 : 2000) : 600_000;
+      const { child, ended } = await applyUntil(steps.slice(steps.indexOf(step)), delayMs, words);
       const victim = CUT_IN.includes(step) ? cluster.machine(step.split('/')[0]!) : undefined;
       if (victim === undefined) child.kill('SIGKILL');
       else await mustKubewright(['lab', 'cut', '--name', victim.lab, victim.name]);
       const { exitCode } = await ended;
-      console.log(`${victim === undefined ? 'kill' : 'power cut'} at most ${delayMs} ms into ${step}: exit code ${exitCode}`);
-      expect(exitCode).not.toBe(0);
+      console.log(`${victim === undefined ? `kill after at most ${delayMs} ms` : 'power cut'} in ${step}: exit code ${exitCode}`);
+      expect(exitCode).toBeOneOf(victim === undefined ? [null] : [4, 6]);
       if (victim !== undefined) await startAndAwait(victim, cluster.operator);
     }
     const { exitCode, stdout, stderr } = await cluster.run('apply', '--yes', '--no-verify', '--source', 'go');

@@ -8,12 +8,15 @@ import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
+import { AWAIT_COREDNS, AWAIT_KUBE_PROXY, PATIENCE_SECONDS } from './addon-rollouts-shell.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
 export interface AddonsUpgradedAction {
   readonly kind: 'addons-upgraded';
   /** The image of each workload that exists, by `namespace/Kind/name`. */
   readonly images: Readonly<Record<string, string>>;
+  /** kube-proxy changes on one node after another. */
+  readonly nodeCount: number;
   /** An UpgradeConfiguration. */
   readonly config: Content;
   /** A strategic patch for the Deployment of CoreDNS, which kubeadm replaces as a whole. */
@@ -23,7 +26,7 @@ export interface AddonsUpgradedAction {
 /** The node's own patches and the one for CoreDNS. */
 export const ADDON_PATCHES = '/run/kubewright/addon-patches';
 
-const PHASE = 'kubeadm upgrade node phase addon all';
+const PHASE = 'kubeadm upgrade node phase addon';
 
 const imageOf = (workload: string): string => {
   const [namespace, resource] = resourceOf(workload);
@@ -32,7 +35,10 @@ const imageOf = (workload: string): string => {
 
 export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
   words: ({ images }) => `upgrade CoreDNS and kube-proxy with kubeadm: ${Object.values(images).join(', ')}`,
-  details: ({ config }) => ({ command: `${PHASE} --config kubeadm.yaml`, file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config } }),
+  details: ({ config }) => ({
+    command: `${PHASE} coredns --config kubeadm.yaml; ${PHASE} kube-proxy --config kubeadm.yaml`,
+    file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
+  }),
   probes: () => [],
   progress: ({ images }, reading) => {
     const fact = reading.read(
@@ -45,12 +51,16 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.length === 0 ? 'done' : 'absent';
   },
+  lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
   script: ({ images, config, corednsPatch }) => ({
     shell: [
       `rm -rf ${ADDON_PATCHES}; cp -R ${CONFIG_DIR}/patches ${ADDON_PATCHES}`,
       `cat ${inputWords(corednsPatch)} > ${ADDON_PATCHES}/corednsdeployment9+strategic.yaml`,
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
-      `${CLEAN_ENVIRONMENT} ${PHASE} --config "$KW_IN/kubeadm.yaml"`,
+      `${CLEAN_ENVIRONMENT} ${PHASE} coredns --config "$KW_IN/kubeadm.yaml"`,
+      AWAIT_COREDNS,
+      `${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`,
+      AWAIT_KUBE_PROXY,
       `rm -rf ${ADDON_PATCHES}`,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(

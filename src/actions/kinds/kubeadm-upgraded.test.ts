@@ -87,3 +87,12 @@ it("closes the kubelet's hanging connections while etcd is gone", () => {
   expect(run()).toMatchObject({ exitCode: 0 });
   expect(root.calls()).toContain('ss --kill --tcp state established dst 10.0.0.11:6443');
 });
+
+it('restores the manifest from before a run that died', () => {
+  root.standIn('kubeadm', `echo kube-apiserver:new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; exit 1`);
+  expect(run().exitCode).toBe(1);
+  root.standIn('kubeadm');
+  root.standIn('kubectl', `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`);
+  root.standIn('crictl', 'echo c$$');
+  expect([run().exitCode, manifest('kube-apiserver')]).toEqual([1, 'old kube-apiserver']);
+});

@@ -3,7 +3,7 @@ import { KUBELET_CONFIG, KUBERNETES_DIR, manifestPath } from '../../facts/kubern
 import { configuredVersionKey, podImageKey, withConfiguredVersion } from '../../facts/node-versions.ts';
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
-import { CONFIG_DIR } from '../../shell/remote-paths.ts';
+import { CONFIG_DIR, STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
@@ -12,6 +12,7 @@ import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import type { UpgradedPod } from './upgrade-proof-shell.ts';
 import { READY_SECONDS, proofShell, watchShell } from './upgrade-proof-shell.ts';
+import { fileKey } from '../../facts/keys.ts';
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
@@ -73,12 +74,13 @@ const restored = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.
 
 const changed = ({ pods, keepsEtcd }: KubeadmUpgradedAction): readonly UpgradedPod[] => (keepsEtcd === true ? restored(pods) : pods);
 
-const KEPT = '"$KW_IN/manifests"';
+export const upgradeProbe = { probe: 'file', path: UPGRADE_DIR, text: false } as const;
 
+/** Keeps the old manifests on the disk. After a power cut, some are new already, and their copies from the earlier run stay. */
 function keepShell(pods: readonly UpgradedPod[]): string {
-  return `(umask 077; rm -rf ${KEPT}; mkdir ${KEPT}; for f in ${restored(pods)
-    .map(({ name }) => manifestPath(name))
-    .join(' ')}; do [ ! -f "$f" ] || cp -p "$f" ${KEPT}/; done)`;
+  const keep = ({ name, image }: UpgradedPod): string =>
+    `f=${manifestPath(name)}; [ ! -s "$f" ] || grep -qwF ${quote(image)} "$f" || { cp -p "$f" ${UPGRADE_DIR}/; sync "${UPGRADE_DIR}/\${f##*/}"; }`;
+  return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...restored(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join('\n');
 }
 
 /** kubeadm restores the old static pods only if a new one is not created. It does not notice one that ends again and again. */
@@ -87,8 +89,9 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
   return [
     `printf '%s does not work on %s with %s. kubewright restores the old static pods, except etcd. Its messages:\\n' "$failed" ${quote(node)} ${version}`,
     `for c in $(crictl ps -a -q -l --name "^$failed\\$"); do { crictl inspect -o go-template --template '{{.status.reason}} {{.status.message}}' "$c" | grep StartError || :; crictl logs --tail 200 "$c"; } 2>&1 | grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
-    `for f in ${KEPT}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; cp -p "$f" "$to.\${f##*/}.kubewright-new"; mv -f "$to.\${f##*/}.kubewright-new" "$to\${f##*/}"; done`,
+    `for f in ${UPGRADE_DIR}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; cp -p "$f" "$to.\${f##*/}.kubewright-new"; mv -f "$to.\${f##*/}.kubewright-new" "$to\${f##*/}"; done`,
     ...(server === undefined ? [] : [`is_ready() { ${healthShell(server)}; }; kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`]),
+    `rm -rf ${UPGRADE_DIR}`,
     'exit 1',
   ].join('\n  ');
 }
@@ -121,11 +124,13 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       .map(({ name }) => name)
       .join(', '),
   }),
-  probes: ({ pods }) => pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true })),
+  probes: ({ pods }) => [upgradeProbe, ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const)],
   progress: ({ version, isFirst, pods }, reading) => {
     const images = pods.map(({ name, image }) => ({ image, fact: reading.read(podImageKey(name)) }));
     const configured = reading.read(configuredVersionKey);
     if (configured.state !== 'known' || images.some(({ fact }) => fact.state !== 'known')) return 'unknown';
+    const kept = reading.read(fileKey(UPGRADE_DIR));
+    if (kept.state === 'known' && kept.value.type === 'directory') return 'absent';
     // An earlier step of this plan writes a manifest without an image yet, and it will have this one.
     const areNew = images.every(({ image, fact }) => fact.state === 'known' && (fact.value === image || fact.value === undefined));
     return areNew && (!isFirst || configured.value === version) ? 'done' : 'absent';
@@ -145,14 +150,14 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       'kw_works || kw_restore',
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, OF_PODS),
-      `${REMOVE_COPIES} ${UPGRADE_PATCHES}`,
+      `${REMOVE_COPIES} ${UPGRADE_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),
     inputs: inputsOf(action.config),
   }),
   predict: (action, view) => {
     const { version, isFirst } = action;
     const paths = [KUBELET_CONFIG, ...changed(action).map(({ name }) => manifestPath(name))];
-    const after = withHost(view, ({ files }) => ({ files: writtenAgain(paths, files) }));
+    const after = withHost(view, ({ files }) => ({ files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' } } }));
     return isFirst ? withCluster(after, (cluster) => withConfiguredVersion(cluster, version)) : after;
   },
 };

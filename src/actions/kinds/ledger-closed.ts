@@ -1,6 +1,6 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import { NO_LEDGER, hasRemains } from '../../facts/ledger/ledger-facts.ts';
-import { BACKUP_DIR, BLOB_DIR, INIT_MARK, INPUTS_DIR, JOIN_MARK, KEPT_DIR, LEDGER, OLD_SNAPSHOT_DIR, SALT, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
+import { BACKUP_DIR, BLOB_DIR, INIT_MARK, INPUTS_DIR, JOIN_MARK, KEPT_DIR, LEDGER, OLD_SNAPSHOT_DIR, SALT, SNAPSHOT_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -16,7 +16,7 @@ export interface LedgerClosedAction {
 
 // The ledger goes last. While it exists, the next run continues one that died here.
 const REMOVE = [
-  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, INPUTS_DIR, '/run/kubewright/kubectl-cache'),
+  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, '/run/kubewright/kubectl-cache'),
   command('rm', '-f', INIT_MARK, JOIN_MARK, SALT, LEDGER),
 ].join('\n');
 

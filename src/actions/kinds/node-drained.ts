@@ -6,6 +6,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { AWAIT_COREDNS } from './addon-rollouts-shell.ts';
 
 /** Evicts the pods of workloads from a node that leaves, one by one, within their disruption budgets. */
 export interface NodeDrainedAction {
@@ -48,6 +49,7 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   lasts: () => ({ mostSeconds: DRAIN_SECONDS }),
   script: ({ node }) => ({
     shell: [
+      AWAIT_COREDNS,
       `mark=$(${readMarkShell(node)})`,
       `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
       // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node. If a person cordoned it, it stays

@@ -35,7 +35,7 @@ const GIVEN_BACK: readonly LedgerItem[] = [
 /** One typical action of each kind. */
 const examples: readonly Action[] = [
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
-  { kind: 'addons-upgraded', images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, corednsPatch: config },
+  { kind: 'addons-upgraded', nodeCount: 2, images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, corednsPatch: config },
   { kind: 'api-serving', node: 'cp-2', address: '10.0.0.12', server: 'https://10.0.0.12:6443' },
   { kind: 'certificates-renewed', node: 'cp-2', components: [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }] },
   { kind: 'certificates-written', node: 'cp-2' },
@@ -271,7 +271,7 @@ it('shows of each action what it runs, restarts and writes', () => {
   expect(`\n${shown.join('\n')}\n`).toMatchInlineSnapshot(`
     "
     absent | rm -f /etc/kubernetes/super-admin.conf
-    addons-upgraded | kubeadm upgrade node phase addon all --config kubeadm.yaml | kubeadm.yaml 0600 root:root
+    addons-upgraded | kubeadm upgrade node phase addon coredns --config kubeadm.yaml; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     api-serving | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --server https://10.0.0.12:6443 get --raw /readyz
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n default get endpointslices -l kubernetes.io/service-name=kubernetes
     certificates-renewed | kubeadm certs renew all | restarts kube-scheduler
@@ -338,7 +338,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kubelet-prepared | kubeadm upgrade node --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     kubelet-version | kubectl get node w-1
     kubelet-settings | restarts kubelet.service | /var/lib/kubelet/config.yaml same mode same owner
-    ledger-closed | rm -rf /var/lib/kubewright/backup /var/lib/kubewright/blobs /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots /run/kubewright/inputs /run/kubewright/kubectl-cache
+    ledger-closed | rm -rf /var/lib/kubewright/backup /var/lib/kubewright/blobs /var/lib/kubewright/snapshots /var/lib/kubewright/etcd-snapshots /var/lib/kubewright/upgrade /run/kubewright/inputs /run/kubewright/kubectl-cache
     rm -f /var/lib/kubewright/init-begun /var/lib/kubewright/join-begun /var/lib/kubewright/salt /var/lib/kubewright/ledger.jsonl
     leftovers-cleared | ip link delete cni0
     find /var/lib/etcd/lost+found -depth -type d -delete

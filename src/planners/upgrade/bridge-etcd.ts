@@ -5,7 +5,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { withValue } from '../repair/yaml-edit.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode } from '../scene.ts';
-import { healthOf } from '../settings/plan-components.ts';
+import { healthOf, servingProof } from '../settings/plan-components.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import { goal } from '../step-types.ts';
 import type { Gate } from '../step-types.ts';
@@ -37,6 +37,7 @@ export function bridgeEtcd(scene: Scene, context: NodeContext, { turns, gates }:
         ...{ kind: 'component-settings', component: 'etcd', path, content: board.texts.add(text), was: { sha256: file.sha256, text: before } },
         ...{ command, health: healthOf('etcd', context, command) },
       }),
+      servingProof(context),
     ],
   });
 }

@@ -34,7 +34,10 @@ export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], tu
     title: `upgrade ${differences(scene, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
     on: { anyOf: CONTROL_PLANES },
     gates,
-    actions: [goal({ kind: 'addons-upgraded', images: wanted, config: board.texts.contentOf(sharedText(configuration)), corednsPatch }), coreDnsSpread(scene, contexts)],
+    actions: [
+      goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), corednsPatch }),
+      coreDnsSpread(scene, contexts),
+    ],
   });
 }
 
