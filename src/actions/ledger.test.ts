@@ -70,6 +70,22 @@ describe('the ground: what a machine was, with the first line of its ledger', ()
     expect([statSync(root.at('state', 'ledger.jsonl')).mode & 0o777, statSync(root.at('state', 'backup')).mode & 0o777]).toEqual([0o600, 0o700]);
   });
 
+  it.each([
+    ['reset removes them', false],
+    ['they stay if other software has written there before', true],
+  ])('gets the directory of audit logs, which 0.1.0 did not record: %s', (_what, isShared) => {
+    const logs = root.at('/var/log/kubernetes');
+    root.run([write(root.at('a'))], values);
+    const older = root.wholeLedger().filter(({ path }) => path !== logs);
+    put(root.at('state', 'ledger.jsonl'), older.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    if (isShared) put(`${logs}/theirs.log`, 'x');
+    root.run([write(root.at('audit-policy'))], values);
+    put(`${logs}/audit/audit.log`, 'x');
+    root.run([write(root.at('b'))], values);
+    expect(root.wholeLedger().filter(({ path }) => path === logs)).toMatchObject([{ what: 'tree', existed: isShared }]);
+    expect(decideWhatGoes(root.ledgerFacts()).items.some(({ path }) => path === logs)).toBe(!isShared);
+  });
+
   it('is written once, whatever comes later', () => {
     root.run([write(root.at('a'))], values);
     const preflight = root.wholeLedger().length;

@@ -1,13 +1,16 @@
 import { command } from './quote.ts';
 import { BACKUP_DIR, LEDGER, SALT, STATE_DIR } from './remote-paths.ts';
 
+/** Trees that ledgers of 0.1.0 lack. A new tree belongs here, so that running clusters record it too. */
+const LATER_TREES = ['/var/log/kubernetes'] as const;
+
 /**
  * Directories that kubeadm, the kubelet, containerd and CNI plugins fill. The ledger records how much they contained before the first change to the machine. If one was absent or
  * empty, everything in it later belongs to the cluster.
  */
 export const CLUSTER_TREES = [
   ...['/etc/cni', '/etc/kubernetes', '/opt/cni', '/opt/containerd', '/usr/libexec/kubernetes', '/usr/local/lib/kubewright'],
-  ...['/var/lib/cni', '/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log/containers', '/var/log/kubernetes', '/var/log/pods'],
+  ...['/var/lib/cni', '/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log/containers', ...LATER_TREES, '/var/log/pods'],
   ...['/run/containerd', '/run/flannel', '/run/nri'],
 ] as const;
 
@@ -107,6 +110,7 @@ kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{
  * - `kw_seal FILE`: the digest to record for a secret.
  * - `kw_mkdir DIRECTORY`: makes a directory and its parents, and records each.
  * - `kw_ground`: starts the ledger with the contents of directories that a cluster fills, network interfaces, the packet filter and kernel settings.
+ * - `kw_later_trees`: adds the trees that an earlier version did not record. A ledger without any tree gets none, because `reset` must still reject it.
  * - `kw_claim`: records the machine's cluster by its name (`KW_CLUSTER`) and, as soon as it exists, its CA. The last of these lines counts.
  */
 export const LEDGER_SHELL = `
@@ -132,14 +136,15 @@ kw_directories() {
   [ -z "$(find "$1/" -mindepth 1 ! -type d -print -o -name '*[[:space:]]*' -print | head -n 1)" ] || return 0
   find "$1/" -mindepth 1 -printf ' %m,%u:%g,%P'
 }
+kw_tree_line() {
+  if [ -d "$1" ]; then kw_line "$1" tree '' true '' "$(find "$1/" -mindepth 1 | wc -l) $(stat -Lc '%a %U:%G' "$1")$(kw_directories "$1")"; else kw_line "$1" tree '' false '' ''; fi
+}
 kw_ground() {
   [ ! -e ${LEDGER} ] || return 0
   (
     umask 077; mkdir -p ${STATE_DIR} ${BACKUP_DIR}; chmod 0700 ${STATE_DIR}
     {
-      for tree in ${command(...CLUSTER_TREES)}; do
-        if [ -d "$tree" ]; then kw_line "$tree" tree '' true '' "$(find "$tree/" -mindepth 1 | wc -l) $(stat -Lc '%a %U:%G' "$tree")$(kw_directories "$tree")"; else kw_line "$tree" tree '' false '' ''; fi
-      done
+      for tree in ${command(...CLUSTER_TREES)}; do kw_tree_line "$tree"; done
       for directory in ${command(...CLUSTER_DIRECTORIES)}; do [ -d "$directory" ] || kw_line "$directory" directory '' false '' ''; done
       for setting in ${command(...CLUSTER_SYSCTLS)}; do [ ! -r "$setting" ] || kw_line "$setting" sysctl '' true '' "$(cat "$setting")"; done
       kw_line '${LEDGER_LINKS}' links '' true '' "$(ls /sys/class/net | tr '\\n' ' ')"
@@ -177,12 +182,18 @@ kw_claim() {
   kw_line "$KW_CLUSTER" cluster "$authority" false '' '' >> ${LEDGER}
   sync ${LEDGER}
 }
+kw_later_trees() {
+  for later_tree in ${command(...LATER_TREES)}; do
+    if ! grep -qaF "{\\"path\\":\\"$later_tree\\"," ${LEDGER} && kw_has '"what":"tree"'; then kw_tree_line "$later_tree" >> ${LEDGER}; fi
+  done
+}
 kw_ledger() {
   kw_ground
   kw_whole_lines
   path=$(kw_json "$1"); line="{\\"path\\":\\"$path\\","
   if kw_has "$line\\"what\\":\\"$2\\",\\"sha256\\":\\"\${3:-}\\""; then return 0; fi
   kw_claim
+  kw_later_trees
   existed=false; backup=; was=
   if ! kw_has "$line"; then kw_before "$1" "$2"; fi
   kw_line "$1" "$2" "\${3:-}" "$existed" "$backup" "$was" >> ${LEDGER}
