@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { clusterArtifacts } from '../artifacts/artifact.ts';
 import { findRelease, minorOf } from '../catalogue/catalogue.ts';
 import type { Minor, Release } from '../catalogue/release.ts';
 import { AppError } from '../errors/app-error.ts';
@@ -36,7 +37,7 @@ const answers: Readonly<Record<string, (name: string) => string>> = {
   },
 };
 
-async function planOn(world: Readonly<Record<string, keyof typeof answers>>, missing: number, allowed?: readonly Consent[]) {
+async function planOn(world: Readonly<Record<string, keyof typeof answers>>, missing: number, allowed?: readonly Consent[], source: Partial<ArtifactSource> = {}) {
   const log: string[] = [];
   const machines = demoCluster.nodes.map(({ name }) => {
     const answer = answers[world[name] ?? 'bare'] ?? bare;
@@ -54,6 +55,7 @@ async function planOn(world: Readonly<Record<string, keyof typeof answers>>, mis
       log.push('build');
       return made;
     },
+    ...source,
   };
   const lines: string[] = [];
   const onProgress = (line: string): void => void lines.push(line);
@@ -95,6 +97,13 @@ it('looks once where the artifacts are there', async () => {
   expect(result).toHaveProperty('plan');
   expect(log.filter((line) => line === 'look at cp-1')).toHaveLength(1);
   expect(lines).toEqual(['looking at 4 machines']);
+});
+
+it('looks at the machines with a bundle of 0.1.0, and names what it lacks for a new cluster', async () => {
+  const { log, result } = await planOn({}, 0, undefined, { names: clusterArtifacts });
+  expect(result).toMatchObject({ code: 'bundle-unfit' });
+  expect(String(result)).toContain('It lacks images-policy');
+  expect(log).toContain('look at cp-1');
 });
 
 it('asks machines the same whether or not the digests are known', () => {

@@ -1,6 +1,7 @@
 import { knownVersions } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { ArtifactLockJson } from '../contract/artifact-lock.ts';
+import { optionalArtifacts } from '../artifacts/artifact.ts';
 import { cacheRoot } from '../artifacts/cache.ts';
 import { bytesToSend } from '../artifacts/packed-artifacts.ts';
 import type { ArtifactEvent } from '../artifacts/artifact-event.ts';
@@ -159,7 +160,8 @@ function firstInput(
   return {
     cluster,
     desired,
-    artifacts: foretoldArtifactRefs(release, names),
+    // Old bundles lack the optional artifacts. Only the first look shows whether the cluster needs them.
+    artifacts: foretoldArtifactRefs(release, [...names, ...optionalArtifacts]),
     release,
     isContent: judgeOf(context.given),
     dead: new Set(context.dead),
