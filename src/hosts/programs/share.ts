@@ -41,6 +41,7 @@ exec cat "files/$name"
 `.trim();
 }
 
+/** Without `Slice`, systemd creates a slice for the instances, which stays until the next boot. */
 function unitFiles(layout: HostLayout): string {
   return `
 kw_units() {
@@ -48,7 +49,7 @@ kw_units() {
     '[Socket]' "ListenStream=$1:$2" 'Accept=yes' 'MaxConnections=64' 'TriggerLimitIntervalSec=0' > "$UNITS/${SOCKET}" &&
   printf '%s\\n' '[Unit]' 'Description=Sends a file to another node of the cluster, for kubewright' 'CollectMode=inactive-or-failed' \\
     '[Service]' ${quote(`ExecStart=-/bin/sh ${shareDir(layout)}/server`)} 'StandardInput=socket' 'StandardOutput=socket' 'StandardError=null' \\
-    'User=daemon' 'NoNewPrivileges=yes' 'CapabilityBoundingSet=' 'ProtectSystem=strict' 'ProtectHome=yes' 'RuntimeMaxSec=1800' > "$UNITS/kubewright-share@.service"
+    'User=daemon' 'NoNewPrivileges=yes' 'CapabilityBoundingSet=' 'ProtectSystem=strict' 'ProtectHome=yes' 'RuntimeMaxSec=1800' 'Slice=system.slice' > "$UNITS/kubewright-share@.service"
 }`.trim();
 }
 
