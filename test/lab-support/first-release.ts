@@ -1,0 +1,31 @@
+import { mkdir, readdir, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ROOT, start } from './kubewright.ts';
+
+/** The commit of kubewright 0.1.0. A shallow clone does not have it. */
+const COMMIT = '5601b6c';
+
+export interface FirstRelease {
+  /** Runs kubewright 0.1.0 and returns its output. Throws if it does not end with 0. */
+  readonly run: (...words: readonly string[]) => Promise<string>;
+  readonly remove: () => Promise<unknown>;
+}
+
+/** Makes a git worktree of kubewright 0.1.0 in a new directory. It uses the npm packages of this checkout. */
+export async function checkOutFirstRelease(directory: string): Promise<FirstRelease> {
+  await outputOf('git', ['-C', ROOT, 'worktree', 'add', '--detach', directory, COMMIT]);
+  // With one link to all of node_modules, both versions would share `.cache`, and the old one would find the current assets.
+  const packages = (await readdir(join(ROOT, 'node_modules'))).filter((name) => !name.startsWith('.'));
+  await mkdir(join(directory, 'node_modules'));
+  await Promise.all(packages.map((name) => symlink(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name))));
+  return {
+    run: (...words) => outputOf(join(directory, 'bin', 'kubewright'), words),
+    remove: () => outputOf('git', ['-C', ROOT, 'worktree', 'remove', '--force', directory]),
+  };
+}
+
+async function outputOf(program: string, words: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await start(program, words).ended;
+  if (exitCode !== 0) throw new Error(`${program} ${words.join(' ')} ended with ${exitCode}\n${stderr}\n${stdout}`);
+  return stdout;
+}
