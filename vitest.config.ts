@@ -47,7 +47,15 @@ export default defineConfig({
           // Property tests run hundreds of cases. On a busy machine, they need more than the default of 5 s.
           testTimeout: MINUTE_MS / 2,
           ...oneModuleGraph,
-          include: ['src/**/*.test.ts', 'scripts/**/*.test.ts', 'test/docs/**/*.test.ts', 'test/tooling/**/*.test.ts', 'test/types/**/*.test.ts', 'test/lab-support/**/*.test.ts'],
+          include: [
+            'src/**/*.test.ts',
+            'scripts/**/*.test.ts',
+            'test/docs/**/*.test.ts',
+            'test/first-release/**/*.test.ts',
+            'test/tooling/**/*.test.ts',
+            'test/types/**/*.test.ts',
+            'test/lab-support/**/*.test.ts',
+          ],
         },
       },
       { test: { name: 'protocol', include: ['test/protocol/**/*.test.ts'], ...oneModuleGraph, testTimeout: MINUTE_MS / 2, hookTimeout: MINUTE_MS / 2 } },
