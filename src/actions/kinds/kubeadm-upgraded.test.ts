@@ -29,10 +29,10 @@ const run = (action = upgrade) => runMoved(root, action, ['/etc/kubernetes', '/e
 const manifest = (name: string): string => readFileSync(root.at(MANIFESTS, `${name}.yaml`), 'utf8').trim();
 const phases = (): readonly string[] => root.calls().flatMap((call) => (call.startsWith('kubeadm') ? [/--skip-phases=(\S+)/.exec(call)?.[1] ?? ''] : []));
 
-it('changes what all nodes share only after the new static pods work', () => {
+it('changes what all nodes share only after the new static pods work, and no add-on', () => {
   root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
   expect(run()).toMatchObject({ exitCode: 0 });
-  expect(phases()).toEqual(['kubelet-config,addon,post-upgrade,upload-config,bootstrap-token', 'preflight,control-plane']);
+  expect(phases()).toEqual(['kubelet-config,post-upgrade,upload-config,bootstrap-token,addon', 'preflight,control-plane,addon']);
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'new kube-apiserver']);
 });
 

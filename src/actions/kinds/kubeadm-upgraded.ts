@@ -53,14 +53,15 @@ const PATCHES_SHELL = [
 /** Phases of `kubeadm upgrade` that change the static pods. */
 const OF_PODS: readonly string[] = ['preflight', 'control-plane'];
 /** The other phases, which both commands have. `kubeconfig` runs each time, because kubeadm hides it and may drop it. It does no harm. */
-const OF_NODE: readonly string[] = ['kubelet-config', 'addon', 'post-upgrade'];
+const OF_NODE: readonly string[] = ['kubelet-config', 'post-upgrade'];
 /** Of the first control plane only. They change what all nodes share. */
 const OF_CLUSTER: readonly string[] = ['upload-config', 'bootstrap-token'];
 
 const writeConfig = (config: Content): string => `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`;
 
 function kubeadmShell(action: Pick<KubeadmUpgradedAction, 'isFirst'>, skipped: readonly string[] = []): string {
-  const skip = skipped.length === 0 ? '' : ` --skip-phases=${skipped.join(',')}`;
+  // The flag replaces the list in the configuration, which leaves the add-ons to their own step.
+  const skip = skipped.length === 0 ? '' : ` --skip-phases=${[...skipped, 'addon'].join(',')}`;
   return `${CLEAN_ENVIRONMENT} kubeadm ${verb(action)} --config "$KW_IN/kubeadm.yaml"${skip}`;
 }
 
