@@ -38,9 +38,15 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
   }
 
   it('begins with a cluster whose control planes were all replaced', async () => {
-    await cluster.write(FROM);
-    const { exitCode, stdout, stderr } = await cluster.run('apply', '--yes', '--no-verify', ...REPLACED.flatMap((name) => ['--allow', `remove=${name}`]));
-    expect(exitCode, `${stdout.slice(-4000)}\n${stderr}`).toBe(0);
+    // kubewright finds the cluster through a control plane of the file, so one of them stays in each run.
+    for (const [last, ...leaving] of [
+      ['cp-6', 'cp-4', 'cp-5'],
+      ['cp-3', 'cp-6'],
+    ] as const) {
+      await cluster.write(FROM, ['cp-1', 'cp-2', last, 'w-1', 'w-2']);
+      const { exitCode, stdout, stderr } = await cluster.run('apply', '--yes', '--no-verify', ...leaving.flatMap((name) => ['--allow', `remove=${name}`]));
+      expect(exitCode, `${stdout.slice(-4000)}\n${stderr}`).toBe(0);
+    }
     for (const members of await memberLists()) expect(members.map(({ name }) => name)).toEqual(['cp-1', 'cp-2', 'cp-3']);
   });
 
