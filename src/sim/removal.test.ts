@@ -234,3 +234,13 @@ it('a node that was drained and is in the file again takes pods again', async ()
   await applyOn(world, loadedOf(whole));
   expect(world.cluster!.nodes['w-1']!.annotations).toEqual({});
 });
+
+it('plans no second cluster if the file has the old workers and only new control planes', async () => {
+  const world = await running();
+  for (const { name, role } of whole.nodes) if (role === 'control-plane') world.machine(name).reinstall();
+  settleWorld(world);
+  await expect(planOn(world, loadedOf(whole))).rejects.toMatchObject({
+    code: 'refused',
+    details: expect.arrayContaining([expect.stringContaining('node w-1: it belongs to a cluster of this name, but no control plane in the file does')]),
+  });
+});

@@ -33,7 +33,7 @@ export function sortChanges(changes: readonly Change[], board: DraftBoard, { clu
     if (change.change === 'leaves') return [judgeLeaving(board, change, context)];
     if (change.change === 'rejoins') return [judgeRejoining(board, change, context)];
     const returning = change.change === 'strange' ? judgeReturning(board, { node: change.node, role: roles.get(change.node) ?? 'worker' }, context) : undefined;
-    if (returning !== undefined) return [returning];
+    if (returning !== undefined) return [trusted === undefined ? withoutControlPlane(returning) : returning];
     const rejection = rejectionOf(change);
     return rejection === undefined ? [] : [rejection];
   });
@@ -43,6 +43,12 @@ export function sortChanges(changes: readonly Change[], board: DraftBoard, { clu
     unsupported: answers.filter((answer): answer is Unsupported => !isRemoval(answer) && !isLeftOut(answer)),
     leftOut: answers.filter(isLeftOut),
   };
+}
+
+/** The plan would create a second cluster, and take this node from one that may still run. */
+function withoutControlPlane({ node }: Removal): Unsupported {
+  const way = 'Keep an old control plane in the file until a new one has joined. If all are lost, run kubewright restore, or kubewright reset to start again';
+  return { where: `node ${node}`, why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}` };
 }
 
 /**
