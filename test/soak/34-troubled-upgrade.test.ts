@@ -62,7 +62,7 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
     const { exitCode, stdout } = await ended;
     const failed = stdout.split('\n').find((line) => line.includes('"step.failed"'));
     console.log(failed);
-    expect([exitCode, failed]).toEqual([6, expect.stringMatching(/kube-apiserver does not work on cp-1.*executable file not found/)]);
+    expect([exitCode, failed]).toEqual([6, expect.stringMatching(/"message":"kube-apiserver does not work on cp-1.*executable file not found/)]);
     expect([await cluster.apiServers(), await manifests(), await others(), await memberLists()]).toEqual([[FROM, FROM, FROM], before, pids, members]);
     const bridge = release(FROM).versions['etcd-bridge'];
     expect(await cluster.etcds()).toEqual(['3.7.0', bridge, bridge]);

@@ -22,7 +22,7 @@ export function parseTrouble(answer: string): TroubleFacts {
     listeners: parseListeners((kind) => sockets.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1))),
     kubeletFlags: lines('kubeletflags').flatMap(parseFlag),
     warnings: lines('warnings').map(parseWarning),
-    conditions: lines('conditions').map(parseCondition),
+    conditions: lines('conditions').map(parseCondition).filter(isReported),
   };
 }
 
@@ -62,6 +62,9 @@ function parseWarning(line: string): ClusterWarning {
   const [, object = '', reason = '', message = ''] = fieldsOf(line, 4);
   return { object: plainLine(object), reason: plainLine(reason), message: unquoted(message) };
 }
+
+/** If a kubelet is silent, the cluster sets all its conditions to Unknown. That says nothing about its disk or memory. */
+const isReported = ({ type, reason }: BadCondition): boolean => type === 'Ready' || !['NodeStatusUnknown', 'NodeStatusNeverUpdated'].includes(reason);
 
 function parseCondition(line: string): BadCondition {
   const [node = '', type = '', reason = '', message = ''] = fieldsOf(line, 4);

@@ -30,6 +30,12 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     { sockets: 'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("nginx",pid=7,fd=6))\nunit|7|0::/system.slice/nginx.service\nsockets|complete\n' },
   ],
   ['etcd-rolled-back', 'the upgrade of etcd failed on n, and kubeadm put an older copy of its data back', ['[upgrade/etcd] Rolling back etcd data'], {}],
+  [
+    'new-version-fails',
+    'kube-apiserver does not work on n with v1.37.3',
+    ['kube-apiserver does not work on n with v1.37.3. kubewright restores the old static pods, except etcd. Its messages:'],
+    { conditions: 'n|DiskPressure|NodeStatusUnknown|"Kubelet stopped posting node status."\n' },
+  ],
   ['etcd-full', 'etcd accepts no changes: its database has reached its quota', ['Error from server: etcdserver: mvcc: database space exceeded'], {}],
   [
     'etcd-still-full',

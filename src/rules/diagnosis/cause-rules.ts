@@ -8,12 +8,13 @@ import { podsUnscheduledCause } from './pods-unscheduled-cause.ts';
 import { portTakenCause } from './port-taken-cause.ts';
 import { registrySilentCause } from './registry-silent-cause.ts';
 import { kubeletStoppedCause, runtimeStoppedCause } from './service-stopped-cause.ts';
-import { etcdRolledBackCause, kubeletCauses, surroundingCauses } from './text-causes.ts';
+import { etcdRolledBackCause, kubeletCauses, newVersionFailsCause, surroundingCauses } from './text-causes.ts';
 
 /** All known causes, the most certain first. A full disk also stops services, and a stopped service also ends containers. */
 export const causeRules: readonly CauseRule[] = [
   etcdRolledBackCause,
   diskFullCause,
+  newVersionFailsCause,
   portTakenCause,
   kubeletFlagsCause,
   ...kubeletCauses,

@@ -133,3 +133,12 @@ export const etcdRolledBackCause = defineTextCause({
   pattern: /Rolling back etcd data|Etcd data rollback successful|fatal error (?:rolling back|upgrading) local etcd cluster/,
   say: (node) => `the upgrade of etcd failed on ${node}, and kubeadm put an older copy of its data back`,
 });
+
+export const newVersionFailsCause = defineTextCause({
+  code: 'new-version-fails',
+  meaning: 'a component of a control plane does not work with the new version of Kubernetes',
+  remedy: `correct what its messages name, such as a flag, ${AGAIN}`,
+  in: ['output'],
+  pattern: /^(etcd|kube-[a-z-]+) does not work on \S+ with (v\d+\.\d+\.\d+)/,
+  say: (node, component, version) => `${component} does not work on ${node} with ${version}`,
+});
