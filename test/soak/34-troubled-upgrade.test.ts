@@ -33,7 +33,10 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
         if (event.type === 'step.finished' || words?.test(line) === true) resolve(running);
       };
       const running = startKubewright(['apply', '-f', cluster.file, '--yes', '--no-verify', '--source', 'go', '-o', 'json'], { onLine });
-      running.ended.then(({ exitCode, stdout, stderr }) => reject(new Error(`apply ended with ${exitCode} before ${steps[0]}\n${stdout.slice(-4000)}\n${stderr}`)), reject);
+      running.ended.then(
+        ({ exitCode, stdout, stderr }) => reject(new Error(`apply ended with ${exitCode} before ${steps[0]}\n${/.*"step.failed".*/.exec(stdout)?.[0]}\n${stderr}`)),
+        reject,
+      );
     });
   }
 
