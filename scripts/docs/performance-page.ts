@@ -134,7 +134,7 @@ function upgradeText({ from, to, rounds, medianSeconds, ratio }: z.infer<typeof 
   const rows = rounds.map(({ scriptSeconds, applySeconds }, index) => [String(index + 1), seconds(scriptSeconds), seconds(applySeconds)]);
   return [
     'Upgrade to another patch release',
-    `From ${from} to ${to}, with three control planes and two workers. \`bench/upgrade.sh\` runs the same commands of kubeadm, and checks nothing.`,
+    `From ${from} to ${to}, with three control planes and two workers. \`bench/upgrade.sh\` runs the same commands of kubeadm, and checks nothing. In both, etcd keeps running, and the API servers have the two flags for a quick end.`,
     markdownTable(['round', 'script', 'apply'], rows),
     `Medians: ${seconds(medianSeconds.script)} and ${seconds(medianSeconds.apply)}, ratio **${ratio}**.`,
   ];

@@ -20,7 +20,7 @@ import { planPolicies } from './addons/plan-policies.ts';
 import type { ArtifactRefs } from './artifact-refs.ts';
 import type { Change, Unsupported } from './changes/change.ts';
 import { sortChanges } from './changes/sort-changes.ts';
-import type { Removal } from './changes/departures.ts';
+import type { LeftOut, Removal } from './changes/departures.ts';
 import { defaultsOfCluster } from './changes/cluster-record.ts';
 import { movedWords } from './changes/moved-machines.ts';
 import { listChanges } from './changes/list-changes.ts';
@@ -147,8 +147,7 @@ function draftDeploy(input: DeployInput): Draft {
   // This comes before all drafts, because drafts change the predicted facts.
   const changes = 'obscured' in start ? [] : listChanges(cluster, board, { isRunning: 'living' in start });
   const sorted = sortChanges(changes, board, { cluster, trusted: 'living' in start ? snapshot.cluster : undefined, dead, reinstalled });
-  for (const { node, leftOut } of sorted.leftOut) board.refuse(prepareStep(node), laneId(node), leftOut);
-  for (const change of changes) if (change.change === 'strange' && change.isMember) board.refuse(prepareStep(change.node), laneId(change.node), change.why);
+  leaveOut(board, sorted.leftOut, changes);
   const notes: QuorumNotes = { refused: [], risks: [] };
   const leaving = { ...departuresOf(sorted.removals, contexts), notes };
   const down = sorted.removals.filter(({ isDown }) => isDown);
@@ -175,6 +174,12 @@ function draftDeploy(input: DeployInput): Draft {
   const hosts = knownHosts(snapshot).map(([, facts]) => facts);
   planMembership(scene, { contexts, concerned }, { start, hosts, leaving, upgrade: upgradeIn(changes, { rollout: cluster.rollout, until }) });
   return { board, changes, ...sorted, unsupported: [...sorted.unsupported, ...notes.refused], risks: notes.risks, obscured: undefined };
+}
+
+/** Refuses the steps of nodes that kubewright cannot repair, or that wait for a decision of the user. */
+function leaveOut(board: DraftBoard, waiting: readonly LeftOut[], changes: readonly Change[]): void {
+  for (const { node, leftOut } of waiting) board.refuse(prepareStep(node), laneId(node), leftOut);
+  for (const change of changes) if (change.change === 'strange' && change.isMember) board.refuse(prepareStep(change.node), laneId(change.node), change.why);
 }
 
 function upgradeIn(changes: readonly Change[], how: NonNullable<Beginning['upgrade']>): Beginning['upgrade'] {

@@ -191,3 +191,11 @@ it.each([
   const corrected = loadedOf(clusterOf({ ...entry, ...change, version: '1.37.2' }));
   expect([...(await goOn(world, corrected)), ...leftBehind(world, '1.37.2')]).toEqual([]);
 });
+
+it('is refused before any change while a kubelet takes no pods because of its disk', async () => {
+  const world = running();
+  world.cluster!.put({ ...world.cluster!.nodes['w-1']!, pressures: ['DiskPressure'] });
+  await expect(planOn(world, loaded)).rejects.toMatchObject({
+    answer: { findings: expect.arrayContaining([expect.objectContaining({ code: 'upgrade-space', node: 'w-1' })]) },
+  });
+});

@@ -25,7 +25,7 @@ export async function failuresAtRest(cluster: UpgradedCluster, version: KnownVer
 }
 
 /** Whether this is a read of the API while a control plane restarted. If the client saw the certificate of an API server, it must be of that control plane. */
-function isOfRestart({ kind, atMs, tookMs = 0, error }: ClientFailure, events: readonly EventJson[]): boolean {
+function isOfRestart({ kind, atMs, tookMs, error }: ClientFailure, events: readonly EventJson[]): boolean {
   const server = /^\[[^\]]*(cp-\d+)/.exec(error)?.[1];
   const restarts = events.flatMap((event) => (event.type === 'step.finished' && /\/(upgrade|bridge-etcd)$/.test(event.step) ? [event] : []));
   return kind === 'api' && restarts.some(({ node, time, durationMs }) => (server ?? node) === node && atMs <= Date.parse(time) && atMs + tookMs >= Date.parse(time) - durationMs);

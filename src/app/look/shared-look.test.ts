@@ -1,8 +1,9 @@
-import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { sharedLook } from './shared-look.ts';
 
 const { signal } = new AbortController();
+
+const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 function pending() {
   const looks: { resolve: (answer: string) => void; reject: (error: Error) => void }[] = [];
@@ -12,10 +13,10 @@ function pending() {
 it('gives all who come during a look one new look', async () => {
   const { looks, ask } = pending();
   const first = ask(signal);
-  await setImmediate();
+  await settled();
   const later = [ask(signal), ask(signal), ask(signal)];
   looks[0]!.resolve('old');
-  await setImmediate();
+  await settled();
   looks[1]!.resolve('new');
   expect([await first, await Promise.all(later), looks.length]).toEqual(['old', ['new', 'new', 'new'], 2]);
 });
@@ -23,11 +24,11 @@ it('gives all who come during a look one new look', async () => {
 it('looks again after a look has failed', async () => {
   const { looks, ask } = pending();
   const first = ask(signal);
-  await setImmediate();
+  await settled();
   const second = ask(signal);
   looks[0]!.reject(new Error('lost'));
   await expect(first).rejects.toThrow('lost');
-  await setImmediate();
+  await settled();
   looks[1]!.resolve('new');
   expect(await second).toBe('new');
 });
@@ -36,6 +37,6 @@ it('shares nothing between callers that stop at different times', async () => {
   const { looks, ask } = pending();
   void ask(signal);
   void ask(new AbortController().signal);
-  await setImmediate();
+  await settled();
   expect(looks).toHaveLength(2);
 });

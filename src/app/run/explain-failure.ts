@@ -22,7 +22,7 @@ const EXPLAINED: ReadonlySet<string> = new Set(['step-failed', 'gate-closed', 'r
 const IS_WELL = /condition met|\b(\d+)\/\1\s+Running\b/;
 
 /** Only what waits for the cluster fails because of pods and conditions of nodes. An import of images does not. */
-const HAS_WAITED = /\bwait|timed out|deadline exceeded/i;
+const HAS_WAITED = /\bwait|timed out|deadline exceeded|did not complete in/i;
 const NOTHING_SEEN = { warnings: [], conditions: [] } as const;
 
 export interface FailureWorld {

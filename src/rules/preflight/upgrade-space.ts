@@ -11,9 +11,11 @@ export const upgradeSpace = definePreflightRule({
   title: 'there is too little disk space for the upgrade',
   why: 'the new images, a snapshot of etcd and a copy that kubeadm makes of its data do not fit, and etcd stops when its disk is full',
   fix: 'free space on the node',
-  judge: ({ upgrade }) =>
+  judge: ({ upgrade, snapshot: { cluster } }) =>
     Object.entries(upgrade?.facts ?? {}).flatMap(([node, fact]) => {
-      const evidence = fact.state === 'known' ? shortages(fact.value) : [];
+      // The kubelet's limits are percentages, so it may take no pods although the files fit. kubeadm's own check and drains then time out.
+      const isPressed = cluster.state === 'known' && cluster.value.nodes[node]?.pressures?.includes('DiskPressure') === true;
+      const evidence = [...(fact.state === 'known' ? shortages(fact.value) : []), ...(isPressed ? ['its kubelet reports DiskPressure, and takes no pods'] : [])];
       return evidence.length === 0 ? [] : [{ node, evidence }];
     }),
 });

@@ -28,7 +28,7 @@ const (
 type line struct {
 	Kind   string         `json:"kind"`
 	AtMs   int64          `json:"atMs"`
-	TookMs int64          `json:"tookMs,omitempty"`
+	TookMs int64          `json:"tookMs"`
 	Error  string         `json:"error,omitempty"`
 	Counts map[string]int `json:"counts,omitempty"`
 }
