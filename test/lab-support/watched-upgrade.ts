@@ -27,7 +27,7 @@ export async function failuresAtRest(cluster: UpgradedCluster, version: KnownVer
 /** Whether this is a read of the API while a control plane restarted. If the client saw the certificate of an API server, it must be of that control plane. */
 function isOfRestart({ kind, atMs, tookMs, error }: ClientFailure, events: readonly EventJson[]): boolean {
   const server = /^\[[^\]]*(cp-\d+)/.exec(error)?.[1];
-  const restarts = events.flatMap((event) => (event.type === 'step.finished' && /\/(upgrade|bridge-etcd)$/.test(event.step) ? [event] : []));
+  const restarts = events.flatMap((event) => (event.type === 'step.finished' && /^cp-\d+\/(upgrade|upgrade-kubelet|bridge-etcd)$/.test(event.step) ? [event] : []));
   return kind === 'api' && restarts.some(({ node, time, durationMs }) => (server ?? node) === node && atMs <= Date.parse(time) && atMs + tookMs >= Date.parse(time) - durationMs);
 }
 

@@ -1,9 +1,10 @@
+import type { Action } from '../../actions/action.ts';
 import type { UpgradedPod } from '../../actions/kinds/upgrade-proof-shell.ts';
 import { configuredVersionKey, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { Content } from '../../plan/plan.ts';
+import type { Content, Planned } from '../../plan/plan.ts';
 import { upgradeConfiguration } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
 import { identityOf } from '../join.ts';
@@ -71,8 +72,12 @@ export function proveAgain(scene: Scene, context: NodeContext, turns: Turns): vo
     title: 'verify the upgrade of an earlier run',
     on: { lane: laneOfNode(context) },
     gates: [identityOf(name)],
-    actions: [means({ kind: 'upgrade-proven', node: name, version: `v${scene.wide.kubernetesVersion}`, pods: upgradedPods(scene, context) })],
+    actions: [upgradeProof(scene, context)],
   });
+}
+
+export function upgradeProof(scene: Scene, context: NodeContext): Planned<Action> {
+  return means({ kind: 'upgrade-proven', node: context.node.name, version: `v${scene.wide.kubernetesVersion}`, pods: upgradedPods(scene, context) });
 }
 
 export function upgradeContent(scene: Scene, context: NodeContext, how = { keepsEtcd: false }): Content {

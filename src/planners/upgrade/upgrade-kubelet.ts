@@ -11,7 +11,7 @@ import type { Gate, Pool } from '../step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from './other-versions.ts';
 import type { Turns } from './turns.ts';
-import { upgradeContent } from './upgrade-control-plane.ts';
+import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 
 interface KubeletTurn {
   readonly turns: Turns;
@@ -45,6 +45,7 @@ export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gate
         ...(role === 'control-plane' ? settingsReader(scene)(context) : []),
         goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
         goal({ kind: 'kubelet-version', node: name, version }),
+        ...(role === 'control-plane' ? [upgradeProof(scene, context)] : []),
       ],
     });
   }
