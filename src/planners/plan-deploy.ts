@@ -2,10 +2,9 @@ import type { Release } from '../catalogue/release.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
 import { bareSnapshot } from '../facts/bare-host.ts';
 import type { JoinState } from '../facts/join-state.ts';
-import { initState, joinProbes } from '../facts/join-state.ts';
+import { joinProbes } from '../facts/join-state.ts';
 import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
-import { whyApiDown } from '../facts/why-api-down.ts';
 import { knownHosts } from '../facts/snapshot.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { contextOf } from '../model/cluster.ts';
@@ -22,7 +21,6 @@ import type { Change, Unsupported } from './changes/change.ts';
 import { sortChanges } from './changes/sort-changes.ts';
 import type { LeftOut, Removal } from './changes/departures.ts';
 import { defaultsOfCluster } from './changes/cluster-record.ts';
-import { movedWords } from './changes/moved-machines.ts';
 import { listChanges } from './changes/list-changes.ts';
 import { DEPARTED_STEP, planDeparted } from './plan-departed.ts';
 import type { DraftBoard, Drafted, RefusedStep } from './draft-board.ts';
@@ -44,7 +42,7 @@ import { forgetStep, memberStep, planDownMember, planRemoval, planRemovals } fro
 import type { Restoration } from './restore/restoration.ts';
 import { planRestored } from './restore/plan-restored.ts';
 import { beginBoard } from './restore/plan-set-aside.ts';
-import { restoreProbe, unfinishedRestore } from './restore/unfinished-restore.ts';
+import { restoreProbe } from './restore/unfinished-restore.ts';
 import { SETTINGS_STEPS, planSettings } from './settings/plan-settings.ts';
 import { needsEtcdBridge } from './upgrade/needs-etcd-bridge.ts';
 import { oldControlPlanes } from './upgrade/old-control-planes.ts';
@@ -57,6 +55,8 @@ import type { DeployPlan } from './step-types.ts';
 import { after, finished } from './step-types.ts';
 import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
 import { upgradeProbe } from '../actions/kinds/kubeadm-upgraded.ts';
+import type { Start } from './decide-start.ts';
+import { decideStart } from './decide-start.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -226,40 +226,6 @@ export function plansEtcdBridge({ cluster, release, ...input }: Pick<DeployInput
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board } = beginBoard(input, contexts);
   return contexts.some((context) => needsEtcdBridge(board, context, release));
-}
-
-type Start = { readonly init: NodeContext } | { readonly living: true } | { readonly obscured: string };
-
-/**
- * Decides whether there is a cluster. kubewright creates one if all control planes are bare. A single one of them may have an init by kubewright that did not succeed (its mark is
- * there). Everything else may be a cluster that is down, and is left alone.
- */
-function decideStart(board: DraftBoard, contexts: readonly NodeContext[], { snapshot, restoration }: Pick<DeployInput, 'snapshot' | 'restoration'>): Start {
-  const controlPlanes = contexts.filter(isControlPlane);
-  const states = controlPlanes.map((context) => ({ context, state: initState(context.node.name, board.reading(laneOfNode(context))) }));
-  const begun = states.filter(({ state }) => state === 'partial');
-  const [only] = begun;
-  if (snapshot.cluster.state === 'known') {
-    const isOthers = Object.keys(snapshot.cluster.value.nodes).some((name) => name !== only?.context.node.name);
-    return only !== undefined && begun.length === 1 && !isOthers ? { init: only.context } : { living: true };
-  }
-  const unfinished = restoration === undefined ? unfinishedRestore(board, controlPlanes) : undefined;
-  if (unfinished !== undefined) return { obscured: unfinished };
-  const unseen = states.find(({ state }) => state === 'unknown');
-  if (unseen !== undefined) return { obscured: `${unseen.context.node.name} could not be checked, and may have a cluster` };
-  const traced = states.filter(({ state }) => state !== 'absent');
-  if (traced.length === 0) return initOn(controlPlanes);
-  if (traced.length === 1 && only !== undefined) return { init: only.context };
-  const causes = traced.flatMap(({ context }) => whyApiDown(context.node.name, board.reading(laneOfNode(context))));
-  const why = causes.length === 0 ? '' : `: ${causes.join('; ')}`;
-  const holders = traced.map(({ context }) => context.node.name).join(', ');
-  return { obscured: movedWords(controlPlanes, snapshot) ?? `${holders} ${traced.length === 1 ? 'has' : 'have'} a control plane, but no API server answers${why}` };
-}
-
-/** Any control plane will do. Nodes are sorted by name, so their order in the file does not matter. */
-function initOn(controlPlanes: readonly NodeContext[]): Start {
-  const [first] = controlPlanes;
-  return first === undefined ? { obscured: 'the file has no control plane' } : { init: first };
 }
 
 interface Beginning {
