@@ -95,7 +95,7 @@ export const fileAliases = { ...commonAliases, f: 'file' } as const;
 
 function parseNodeName(input: string): string {
   if (/^[a-z0-9][-a-z0-9.]*$/.test(input)) return input;
-  throw new AppError('usage', 'write the name of a node');
+  throw new AppError('usage', 'write the name of one node');
 }
 
 export function parseCount(input: string): number {

@@ -41,7 +41,7 @@ export async function remove(this: CliContext, { allow = [], dead, ...flags }: R
   await applyEdited(
     this,
     { ...flags, allow: [...allow, ...consents], ...(dead === true && { dead: names }) },
-    names.map((name) => ({ edit: 'remove', name })),
+    [...new Set(names)].map((name) => ({ edit: 'remove', name })),
   );
 }
 

@@ -24,8 +24,16 @@ export function usageError(error: unknown, command: string): AppError {
 /** People try these without `node`. The names of other commands are similar to some of them. */
 const OF_NODE = new Set(['add', 'move', 'remove', 'replace']);
 
+/** Changes that have no command. */
+const BY_EDIT = new Map([
+  ['rename', 'change the name of the node'],
+  ['upgrade', 'raise spec.kubernetes.version'],
+]);
+
 /** The error for an unknown command. */
 export function unknownCommand(input: string, corrections: readonly string[], command: string): AppError {
+  const edit = BY_EDIT.get(input);
+  if (edit !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `${edit} in the cluster file, then run kubewright plan` });
   const isOfNode = OF_NODE.has(input) && !command.includes(' ');
   return new AppError('usage', `unknown command ${command} ${input}`, { hint: hintOf(input, isOfNode ? [`node ${input}`] : corrections, command) });
 }

@@ -60,7 +60,11 @@ export const problemCodes = {
   ),
   'address-duplicate': error('two nodes have one address', 'both would mean the same machine', 'give each node its own address'),
 
-  'version-invalid': form('is not a version', 'kubewright installs one exact release on every node', 'major.minor.patch, like 1.36.3'),
+  'version-invalid': form(
+    'is not a version',
+    'kubewright installs one exact release on every node',
+    'major.minor.patch, like 1.36.3. To see the releases, run kubewright versions',
+  ),
   'version-unknown': error(
     'this version of kubewright does not support that Kubernetes release',
     'each minor version has its own settings, which kubewright must know',
@@ -152,7 +156,7 @@ export const problemCodes = {
   'max-unavailable-invalid': form(
     'is not a number of workers',
     'an upgrade makes that many workers unavailable at the same time',
-    'a whole number from 1, or a percentage from 1% to 100%',
+    'a whole number from 1 without quotes, or a percentage from 1% to 100%',
   ),
   'pool-unknown': error('a node has an unknown pool', 'the node would get no settings from it', 'write the name of a pool under spec.pools, or add the pool'),
 

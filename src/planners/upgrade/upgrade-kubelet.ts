@@ -49,5 +49,5 @@ export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gate
       ],
     });
   }
-  turns.add({ id: returnStep(name), title: 'accept pods again', on: { anyOf: pool }, actions: returnActions(name) });
+  turns.add({ id: returnStep(name), title: `uncordon ${name}`, on: { anyOf: pool }, actions: returnActions(name) });
 }
