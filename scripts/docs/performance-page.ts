@@ -51,7 +51,7 @@ export function performancePage(): string {
   return (
     [
       '# Performance',
-      'Generated from `bench/results/` by `make generate`: do not edit. Measured on one host with two processors, which also ran the lab machines. The ratios mean more than the seconds.',
+      'Generated from `bench/results/` by `make generate`: do not edit. Measured on hosts with two processors, which also ran the lab machines. Figures of different days may come from hosts of different speed. The ratios mean more than the seconds.',
       section('floor', 'make bench', floorFigures, floorText),
       section('deployment', 'make soak', deploymentFigures, deploymentText),
       section('lab-sizes', 'make bench', sizeFigures, sizesText),
