@@ -14,6 +14,7 @@ import (
 	"github.com/cloudnativelabs/kube-router/v2/pkg/healthcheck"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/options"
 	"github.com/spf13/pflag"
+	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
@@ -70,7 +71,9 @@ func run(config *options.KubeRouterConfig, stop <-chan struct{}) {
 	controller, err := netpol.NewNetworkPolicyController(client, config, pods, policies, namespaces, &sync.Mutex{}, tables, sets)
 	must("make the controller", err)
 	for informer, handler := range map[cache.SharedIndexInformer]cache.ResourceEventHandler{
-		pods: controller.PodEventHandler, namespaces: controller.NamespaceEventHandler, policies: controller.NetworkPolicyEventHandler,
+		pods:       cache.FilteringResourceEventHandler{FilterFunc: affectsRules(os.Getenv("NODE_NAME"), policies.GetStore()), Handler: controller.PodEventHandler},
+		namespaces: controller.NamespaceEventHandler,
+		policies:   controller.NetworkPolicyEventHandler,
 	} {
 		_, err := informer.AddEventHandler(handler)
 		must("watch the cluster", err)
@@ -85,6 +88,18 @@ func run(config *options.KubeRouterConfig, stop <-chan struct{}) {
 	}()
 	controller.Run(heartbeats, stop, &running)
 	running.Wait()
+}
+
+// After each change of a pod, the controller writes all rules again and starts about forty programs for that, on every node.
+// No rule names a pod on the host's network, and only policies name pods of other nodes. A new policy makes the controller read all pods again.
+func affectsRules(node string, policies cache.Store) func(any) bool {
+	return func(object any) bool {
+		pod, isPod := object.(*core.Pod)
+		if !isPod || node == "" {
+			return true
+		}
+		return !pod.Spec.HostNetwork && (pod.Spec.NodeName == node || len(policies.ListKeys()) > 0)
+	}
 }
 
 // Half of what the API server sends of a pod, and of no use here.
