@@ -42,6 +42,16 @@ describe('the packet filter', () => {
     expect(root.read('restored').trim().split('\n')).toEqual(['*filter', ':KUBE-FORWARD - [0:0]', '-D INPUT -m mark --mark 0x1 -j KUBE-FORWARD', '-X KUBE-FORWARD', 'COMMIT']);
   });
 
+  it('loses the chains that a drain has made since the plan, but not similar ones from before the cluster', () => {
+    const [endpoint, pod, earlier] = ['KUBE-SEP-IT2ZTR26TO4XFPTO', 'KUBE-POD-FW-7QKZC4HH3RXWJQ5N', 'KUBE-SVC-NPX46M4PTMTKRN6Y'];
+    put(root.at('rules'), `*filter\n${[endpoint, pod, earlier, 'KUBE-FW-MINE'].map((chain) => `:${chain} - [0:0]\n`).join('')}COMMIT\n`);
+    for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
+    root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
+    root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], kept: [earlier], tables: [] })]).exitCode).toBe(0);
+    expect(root.read('restored').match(/(?<=^-X ).*/gm)).toEqual([endpoint, pod]);
+  });
+
   it('loses the ipsets that rules of network policies named', () => {
     for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     root.standIn('nft');

@@ -16,6 +16,8 @@ export interface NetworkClearedAction {
   readonly links: readonly string[];
   /** All chains that exist now and did not exist before the cluster. */
   readonly chains: readonly string[];
+  /** Chains that existed before the cluster. */
+  readonly kept?: readonly string[];
   /** `family/name`, as in nft. */
   readonly tables: readonly string[];
 }
@@ -23,9 +25,13 @@ export interface NetworkClearedAction {
 /**
  * Turns a saved rule set into input for a restore. The restore removes these chains and the rules that lead to them, and keeps everything else. `KW_CHAINS` has
  * the names, with a blank before and after each.
+ * It also removes chains whose names end with a digest, unless they are in `KW_KEPT`. kube-proxy makes such chains for each new pod of a service, and kube-router renames its own
+ * after each change. So the drain of a node makes chains that the plan could not know.
  */
 const REMOVE_CHAINS = `
-function ours(name) { return index(ENVIRON["KW_CHAINS"], " " name " ") > 0 }
+function listed(name, list) { return index(ENVIRON[list], " " name " ") > 0 }
+function generated(name) { return match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) && length(name) == RLENGTH + 16 }
+function ours(name) { return listed(name, "KW_CHAINS") || (generated(name) && !listed(name, "KW_KEPT")) }
 /^\\*/ { print; count = 0; next }
 /^:/ { name = substr($1, 2); if (ours(name)) { chains[++count] = name; print ":" name " - [0:0]" } next }
 /^-A/ && !ours($2) {
@@ -54,7 +60,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.items.every((item) => formOf(item) !== 'names' || item.now === '') ? 'done' : 'absent';
   },
-  script: ({ links, chains, tables }) => ({
+  script: ({ links, chains, kept = [], tables }) => ({
     shell: [
       STATE_SHELL,
       IS_EMPTY,
@@ -63,6 +69,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
         (link) => `if [ -e ${quote(`/sys/class/net/${link}`)} ]; then ${command('ip', 'link', 'delete', link)} 2>/dev/null || [ ! -e ${quote(`/sys/class/net/${link}`)} ]; fi`,
       ),
       `export KW_CHAINS=${quote(` ${chains.filter((chain) => IS_CHAIN.test(chain)).join(' ')} `)}`,
+      `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
       `for filter in $(kw_filters); do $filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
       ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, 'kw_ip_sets_away'] : []),
       ...tables.filter(isOfCluster).map((table) => {

@@ -56,7 +56,7 @@ export function planMachineReset(board: DraftBoard, { node, lane = laneId(node),
     needs,
     actions: [
       goal({ kind: 'node-stopped', units: unitsOf(ledger), items, others }),
-      goal({ kind: 'network-cleared', links: namesOf(ledger, 'links'), chains: namesOf(ledger, 'chains'), tables: namesOf(ledger, 'tables') }),
+      networkGoal(ledger),
       goal({ kind: 'given-back', items }),
       ...hostsActions(board, lane, { isEdited: editedHosts(ledger) || rejoins }),
       closed,
@@ -79,8 +79,14 @@ function unitsOf({ items }: LedgerFacts): readonly string[] {
   return [...STOPPED_FIRST, ...units.filter((unit) => !STOPPED_FIRST.includes(unit)).sort()];
 }
 
-function namesOf({ items }: LedgerFacts, what: 'links' | 'chains' | 'tables'): readonly string[] {
-  return items.filter((item) => item.what === what).flatMap(({ now }) => now.split(' ').filter((name) => name !== ''));
+function networkGoal(ledger: LedgerFacts): Planned<Action> {
+  const kept = namesOf(ledger, 'chains', 'was');
+  return goal({ kind: 'network-cleared', links: namesOf(ledger, 'links'), chains: namesOf(ledger, 'chains'), ...(kept.length > 0 && { kept }), tables: namesOf(ledger, 'tables') });
+}
+
+/** `now`: the names that came with the cluster. `was`: those from before it. */
+function namesOf({ items }: LedgerFacts, what: 'links' | 'chains' | 'tables', when: 'now' | 'was' = 'now'): readonly string[] {
+  return items.filter((item) => item.what === what).flatMap((item) => item[when].split(' ').filter((name) => name !== ''));
 }
 
 const editedHosts = ({ items }: LedgerFacts): boolean => items.some((item) => item.path === HOSTS_FILE && isEdited(item));
