@@ -38,10 +38,10 @@ function pullShell(image: ImageRef): readonly string[] {
 
 /**
  * On a new node, containerd unpacks an image when the first pod needs it, and several at a time. On others, all images are unpacked now, so that no component waits for that when it
- * restarts. The archive is as large as all images together, and the host no longer needs it.
+ * restarts. So are the images of a control plane, because control planes join one after another. The archive is as large as all images together, and the host no longer needs it.
  */
-function importShell(archive: string): string {
-  return `unpack=; systemctl is-active -q kubelet.service || unpack=--no-unpack
+function importShell(archive: string, isNeededAtOnce: boolean): string {
+  return `unpack=${isNeededAtOnce ? '' : '; systemctl is-active -q kubelet.service || unpack=--no-unpack'}
 ${command(...CTR, 'import', '--local', '--label', PINNED)} $unpack ${quote(archive)} > /dev/null
 ${command('rm', '-f', archive)}`;
 }
@@ -60,8 +60,8 @@ export const imagesKind: Kind<ImagesAction> = {
     if (facts.some(({ fact }) => fact.state !== 'known')) return 'unknown';
     return facts.every(({ fact, digest }) => fact.state === 'known' && fact.value === digest) ? 'done' : 'absent';
   },
-  script: ({ blob, images: list, isPulled }) => ({
-    shell: isPulled === true ? list.flatMap(pullShell).join('\n') : importShell(`${BLOB_DIR}/${blob.sha256}`),
+  script: ({ archive, blob, images: list, isPulled }) => ({
+    shell: isPulled === true ? list.flatMap(pullShell).join('\n') : importShell(`${BLOB_DIR}/${blob.sha256}`, archive === 'images-control-plane'),
     inputs: [],
   }),
   blobs: ({ blob, isPulled }) => (isPulled === true ? [] : [blob]),

@@ -26,6 +26,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import type { Kind, Progress } from '../kind.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { WAKE_KUBELET } from './wake-kubelet-shell.ts';
 
 /** `kubeadm init` with this configuration: the cluster exists and this node is its control plane. */
 export interface KubeadmInitAction {
@@ -59,7 +60,7 @@ const MARKS_GONE = { [INIT_MARK]: ABSENT, [JOIN_MARK]: ABSENT };
 /** kubeadm copies the proxy variables of its shell into shared objects (kubeadm util/env.go), so it gets none. */
 export const CLEAN_ENVIRONMENT = 'env -i PATH="$PATH" HOME=/root LC_ALL=C';
 
-function kubeadmScript(verb: 'init' | 'join', config: Content): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
+function kubeadmScript(verb: 'init' | 'join', config: Content, meanwhile: readonly string[] = []): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
   const skip = verb === 'init' ? ' --skip-token-print' : '';
   const mark = verb === 'init' ? INIT_MARK : JOIN_MARK;
   return {
@@ -67,6 +68,7 @@ function kubeadmScript(verb: 'init' | 'join', config: Content): { readonly shell
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
       // The mark is on the disk before kubeadm changes anything. After a power cut, kubewright then recognises its own half-done work.
       `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`,
+      ...meanwhile,
       `${CLEAN_ENVIRONMENT} kubeadm ${verb} --config "$KW_IN/kubeadm.yaml"${skip}`,
       // From now on, the ledger identifies the cluster by its CA.
       'kw_claim',
@@ -136,7 +138,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   details: ({ config }) => ({ command: 'kubeadm join --config kubeadm.yaml', file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config } }),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
-  script: ({ config }) => kubeadmScript('join', config),
+  script: ({ config, role }) => kubeadmScript('join', config, role === 'control-plane' ? [WAKE_KUBELET] : []),
   startsPods: true,
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),
