@@ -123,6 +123,7 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
   let locked: FleetLock | undefined;
   return {
     pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { except: leftOutOf(pool), onWaiting }),
+    isInPool: (pool, lane) => controlPlanes.includes(lane) && lane !== leftOutOf(pool),
     run: (lane, step, run) => {
       const host = fleet.get(lane);
       if (host === undefined) throw new AppError('internal', `${lane} is not in the fleet`);

@@ -98,6 +98,12 @@ describe('order and lanes', () => {
     expect(outcome.world.seen.filter(({ what }) => what === 'began').map(({ step, lane }) => `${step} on ${lane}`)).toEqual(['own on n-1', 'a on n-2', 'b on n-1']);
   });
 
+  it('gives a waiting step the lane of its pool that is free first', async () => {
+    const lasting = (lane: string, takesMs: number) => fakeStep(lane, { lane, actions: [{ role: 'goal', action: { takesMs } }] });
+    const outcome = await tryRun({ pools: { pool: ['n-1', 'n-2'] }, steps: [lasting('n-1', 9000), lasting('n-2', 100), fakeStep('a', { on: { anyOf: 'pool' } })] });
+    expect(outcome.world.seen.find(({ step }) => step === 'a')?.lane).toBe('n-2');
+  });
+
   it('fails a step of a pool in which no lane can serve', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { on: { anyOf: 'control-plane' } })] });
     expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 0, failed: [{ step: 'a', error: { code: 'cluster-unreachable' } }] });

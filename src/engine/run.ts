@@ -20,7 +20,7 @@ export class Run<A, G> {
   readonly #context: RunContext<A, G>;
   readonly #board: Scoreboard<Step<A, G>>;
   readonly #busy = new Set<LaneId>();
-  readonly #awaited = new Map<string, LaneId>();
+  readonly #awaited = new Map<string, readonly LaneId[]>();
   #running = 0;
   /** The error that `emit` threw. No more steps start, and the run ends with it. */
   #defect: { readonly error: unknown } | undefined;
@@ -117,13 +117,16 @@ export class Run<A, G> {
     const { ports, stop, emit } = this.#context;
     const onWaiting = (why: string, mostMs: number): void => emit({ type: 'step.waiting', step: step.id, title: step.title, why, mostMs });
     const signal = mayNotStart(stop, isCleaner(step));
+    const pool = step.on.anyOf;
+    // Listed before the choice, because one of them may become free during it.
+    const taken = [...this.#busy].filter((lane) => ports.isInPool?.(pool, lane) === true);
     try {
-      const lane = await abortable(ports.pick(step.on.anyOf, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
+      const lane = await abortable(ports.pick(pool, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
       if (!this.#busy.has(lane)) {
         this.#busy.add(lane);
         return lane;
       }
-      this.#awaited.set(step.id, lane);
+      this.#awaited.set(step.id, [lane, ...taken]);
       this.#board.move(step, 'pending');
     } catch (error) {
       if (signal.aborted) this.#board.skip(step, { stopped: true });

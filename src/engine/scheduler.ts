@@ -16,8 +16,8 @@ export interface Board<S extends AnyStep> {
   /** Why steps were skipped. */
   readonly causes: ReadonlyMap<string, SkipCause>;
   readonly busy: ReadonlySet<LaneId>;
-  /** Steps of a pool that wait for a busy lane. They choose a lane again when it is free. */
-  readonly awaited: ReadonlyMap<string, LaneId>;
+  /** Steps of a pool that wait for busy lanes. They choose again when one of these is free. */
+  readonly awaited: ReadonlyMap<string, readonly LaneId[]>;
   /** How many more steps may run at the same time. */
   readonly room: number;
   readonly stage: Stage;
@@ -57,9 +57,9 @@ function chooseStarts<S extends AnyStep>(board: Board<S>): readonly S[] {
   return start;
 }
 
-function isFree(step: AnyStep, busy: ReadonlySet<LaneId>, awaited: ReadonlyMap<string, LaneId>): boolean {
-  const lane = 'lane' in step.on ? step.on.lane : awaited.get(step.id);
-  return lane === undefined || !busy.has(lane);
+function isFree(step: AnyStep, busy: ReadonlySet<LaneId>, awaited: Board<AnyStep>['awaited']): boolean {
+  if ('lane' in step.on) return !busy.has(step.on.lane);
+  return awaited.get(step.id)?.some((lane) => !busy.has(lane)) ?? true;
 }
 
 function isSettled(board: Board<AnyStep>, id: string): boolean {

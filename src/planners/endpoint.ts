@@ -4,16 +4,22 @@ import { BOOTSTRAP_KUBELET_CONF, SUPER_ADMIN_CONF } from '../facts/kubernetes-pa
 import type { NodeContext } from '../model/cluster.ts';
 import type { Need } from '../plan/plan.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
-import { API_PROXY_CA, API_PROXY_INPUTS, API_PROXY_UNIT } from './files/api-proxy.ts';
+import { API_PROXY_CA, API_PROXY_CONFIG, API_PROXY_INPUTS, API_PROXY_UNIT } from './files/api-proxy.ts';
 import { modeActions } from './files/modes.ts';
 import { prepareStep } from './prepare.ts';
 import type { Scene } from './scene.ts';
 import { CA_SLOT, joinStateOf, laneOfNode } from './scene.ts';
 import { after, goal } from './step-types.ts';
+import type { DraftBoard } from './draft-board.ts';
 
 const PROXY = '/proxy';
 export const proxyStep = (node: string): string => `${node}${PROXY}`;
-export const isProxyStep = (step: string): boolean => step.endsWith(PROXY);
+
+/** Whether a step changes only the API proxy of its node. */
+export function isProxyStep(board: DraftBoard, step: string): boolean {
+  const actions = board.actionsOf(step);
+  return step.endsWith(PROXY) || (actions.length > 0 && actions.every((action) => action.kind === 'file' && action.path === API_PROXY_CONFIG));
+}
 
 /** Drafts the node's own API proxy, and the CA with which it checks the control planes. */
 export function planProxy(scene: Scene, context: NodeContext, caFrom: readonly Need[]): void {

@@ -84,13 +84,16 @@ export function planAuthority({ board }: Scene, begun: NodeContext | undefined):
 }
 
 /** Drafts other secrets that joins need: a token unless init made one, and the keys for control planes. */
-export function planSecrets({ board, defaults }: Scene, wanted: { readonly token: boolean; readonly pki: boolean }, api: readonly string[]): void {
+export function planSecrets({ board, defaults }: Scene, wanted: { readonly begun: NodeContext | undefined; readonly pki: boolean }, api: readonly string[]): void {
   const draft = { on: { anyOf: CONTROL_PLANES }, needs: after(...api) } as const;
-  if (wanted.token)
+  const { begun } = wanted;
+  if (begun === undefined)
     board.addMeans({ ...draft, id: TOKEN_STEP, title: 'make a bootstrap token', actions: [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })] });
   if (wanted.pki)
     board.addMeans({
       ...draft,
+      // Only this node has the keys. In the pool, the step would queue behind all add-ons.
+      ...(begun !== undefined && { on: { lane: laneOfNode(begun) } }),
       id: PKI_STEP,
       title: 'read the keys that joining control planes need',
       actions: [means({ kind: 'read-files', title: 'the authorities, both halves', files: sharedSecrets(defaults) })],

@@ -341,7 +341,7 @@ function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun
   const controlPlanes = joining.filter(isControlPlane);
   const again = leaving.rejoins.map(({ context }) => context);
   for (const context of joining) planProxy(scene, context, after(CA_STEP));
-  if (joining.length + again.length > 0) planSecrets(scene, { token: begun.length === 0, pki: [...joining, ...again].some(isControlPlane) }, api);
+  if (joining.length + again.length > 0) planSecrets(scene, { begun: begun[0], pki: [...joining, ...again].some(isControlPlane) }, api);
   // An earlier run may have died between a join and its proof. Then nothing more joins before that proof.
   const unproven = [...controlPlanes, ...again.filter(isControlPlane)].length === 0 ? [] : members.filter(isControlPlane);
   for (const context of unproven) {

@@ -36,6 +36,17 @@ describe('pick', () => {
     expect(await reader.pick(never, new Set([CP_1, CP_2]))).toBe(CP_1);
   });
 
+  it('gives steps that start together different control planes', async () => {
+    const reader = readerOf(hostAnswering('ok'), hostAnswering('ok'));
+    expect(await Promise.all([reader.pick(never, new Set()), reader.pick(never, new Set())])).toEqual([CP_1, CP_2]);
+  });
+
+  it('asks the only ready one once for all of them', async () => {
+    const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('no'));
+    const pick = () => reader.pick(never, new Set(), { except: CP_2, deadlineMs: 1 });
+    expect(await Promise.all([pick(), pick(), pick()])).toEqual([CP_1, CP_1, CP_1]);
+  });
+
   it('passes over one whose API server is not ready', async () => expect(await readerOf(hostAnswering('no'), hostAnswering('ok')).pick(never, new Set())).toBe(CP_2));
 
   it('waits where for a moment none is ready', async () => expect(await readerOf(hostAnswering('no', 'ok'), hostAnswering('no')).pick(never, new Set())).toBe(CP_1));

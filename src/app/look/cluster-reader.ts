@@ -4,6 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { pollUntil } from '../../util/poll.ts';
+import type { ApiReadiness } from './api-readiness.ts';
 import { readinessOf } from './api-readiness.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { askForMembers, askForOverview } from './observe-fleet.ts';
@@ -28,6 +29,8 @@ export class ClusterReader {
   readonly #clock: PollClock | undefined;
   /** In the order in which they are asked. */
   #lanes: readonly LaneId[];
+  /** Control planes that are being asked whether they are ready. Steps that start together share the answer. */
+  readonly #asked = new Map<LaneId, Promise<ApiReadiness>>();
 
   constructor(fleet: Fleet, controlPlanes: readonly LaneId[], snapshot: Snapshot, clock?: PollClock) {
     this.#fleet = fleet;
@@ -57,7 +60,9 @@ export class ClusterReader {
    * time.
    */
   async pick(signal: AbortSignal, busy: ReadonlySet<LaneId>, { deadlineMs = PICK_DEADLINE_MS, except, onWaiting = () => undefined }: PickOptions = {}): Promise<LaneId> {
-    const idleFirst = this.#lanes.filter((lane) => lane !== except).sort((a, b) => Number(busy.has(a)) - Number(busy.has(b)));
+    // Another step is about to take a control plane that it asks.
+    const load = (lane: LaneId): number => (busy.has(lane) ? 2 : Number(this.#asked.has(lane)));
+    const idleFirst = this.#lanes.filter((lane) => lane !== except).sort((a, b) => load(a) - load(b));
     try {
       const ready = await this.#firstReady(idleFirst, signal);
       if (ready !== undefined) return ready;
@@ -72,9 +77,19 @@ export class ClusterReader {
 
   async #firstReady(lanes: readonly LaneId[], signal: AbortSignal): Promise<LaneId | undefined> {
     for (const lane of lanes) {
-      if ((await readinessOf(this.#fleet.get(lane), undefined, signal)) === 'ready') return lane;
+      if ((await this.#readinessOf(lane, signal)) === 'ready') return lane;
     }
     return undefined;
+  }
+
+  #readinessOf(lane: LaneId, signal: AbortSignal): Promise<ApiReadiness> {
+    const ask = (): Promise<ApiReadiness> => readinessOf(this.#fleet.get(lane), undefined, signal);
+    const running = this.#asked.get(lane);
+    // A stop ends the question of another step, but steps that clean up continue.
+    if (running !== undefined) return running.catch(ask);
+    const answer = ask().finally(() => this.#asked.delete(lane));
+    this.#asked.set(lane, answer);
+    return answer;
   }
 
   #prefer(lane: LaneId): void {

@@ -47,6 +47,7 @@ export class FakeWorld {
   ports(): Ports<FakeAction, FakeGate> {
     return {
       pick: (pool, signal, busy) => this.#pick(pool, signal, busy),
+      isInPool: (pool, lane) => this.pools[pool]?.includes(lane) === true,
       run: (lane, step, { outputs, signal }) => this.#run({ lane, step, outputs, signal }),
       judge: (gate) => Promise.resolve(this.#judge(gate)),
       lock: (lanes) => Promise.resolve(this.#lock(lanes)),

@@ -9,7 +9,7 @@ import type { NodeFile } from './patches.ts';
 import type { EndpointHost } from './system.ts';
 
 export const API_PROXY_UNIT = 'kubewright-api-proxy.service';
-const API_PROXY_CONFIG = `${CONFIG_DIR}/api-proxy.cfg`;
+export const API_PROXY_CONFIG = `${CONFIG_DIR}/api-proxy.cfg`;
 export const API_PROXY_CA = `${CONFIG_DIR}/ca.crt`;
 const UNIT_PATH = `/etc/systemd/system/${API_PROXY_UNIT}`;
 export const API_PROXY_INPUTS = [API_PROXY_CONFIG, API_PROXY_CA, UNIT_PATH];
