@@ -2,7 +2,7 @@
  * Version of a cluster's defaults. A running cluster keeps the defaults of its creation until its file asks for newer ones.
  * 1: clusters whose record names no version.
  * 2: settings of the CIS benchmark, serving certificates of kubelets, network policies.
- * 3: Secrets are encrypted at rest.
+ * 3: Secrets are encrypted at rest, and containerd collects statistics less often.
  */
 export type DefaultsVersion = 1 | 2 | 3;
 

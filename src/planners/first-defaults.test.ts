@@ -14,6 +14,7 @@ import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
 import { bareMachines, inputFor } from './testing/deploy-input.ts';
 import { livingSnapshot, neverJoined, withCluster, withHost } from './testing/living.ts';
+import { sha256 } from '../util/sha256.ts';
 
 const cluster = clusterOf(plainEntry);
 
@@ -23,6 +24,22 @@ const OPEN_MODES: Readonly<Record<string, string>> = {
   '/etc/systemd/system/kubelet.service': '644',
   '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf': '644',
 };
+
+const RUNTIME_CONFIG = '/etc/containerd/config.toml';
+const FIRST_RUNTIME_CONFIG = `# Written by kubewright.
+version = 3
+
+[plugins.'io.containerd.cri.v1.images'.pinned_images]
+  sandbox = '${inputFor(cluster, bareMachines(cluster)).release.images.pause}'
+
+[plugins.'io.containerd.cri.v1.images'.registry]
+  config_path = '/etc/containerd/certs.d'
+
+[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+  runtime_type = 'io.containerd.runc.v2'
+[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
+  SystemdCgroup = true
+`;
 
 const asBefore = (path: string, file: FileFact): FileFact => ('mode' in file && OPEN_MODES[path] !== undefined ? { ...file, mode: OPEN_MODES[path] } : file);
 
@@ -47,9 +64,16 @@ function olderCluster(): Snapshot {
   });
   return cluster.nodes.reduce(
     (snapshot, { name }) =>
-      withHost(snapshot, name, ({ files }) => ({
-        files: Object.fromEntries(Object.entries(files).map(([path, file]) => [path, path.startsWith(API_SERVER_DIR) ? { type: 'absent' } : asBefore(path, file)])),
-      })),
+      withHost(snapshot, name, ({ files, units }) => {
+        const now = files[RUNTIME_CONFIG] as Extract<FileFact, { type: 'file' }>;
+        const older = sha256(FIRST_RUNTIME_CONFIG);
+        const runtime = units['containerd.service']!;
+        const others = Object.entries(files).map(([path, file]) => [path, path.startsWith(API_SERVER_DIR) ? { type: 'absent' } : asBefore(path, file)] as [string, FileFact]);
+        return {
+          files: { ...Object.fromEntries(others), [RUNTIME_CONFIG]: { ...now, sha256: older } },
+          units: { ...units, 'containerd.service': { ...runtime, startedWith: runtime.startedWith!.replace(now.sha256, older) } },
+        };
+      }),
     made,
   );
 }

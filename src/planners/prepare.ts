@@ -241,7 +241,7 @@ function runtimePrograms(scene: Scene, context: NodeContext): readonly Planned<A
 }
 
 function runtimeSettings(scene: Scene, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
-  return runtimeFiles(scene.release.images.pause, scene.wide, traits).map((wanted) => goal(fileOfNode(scene, context, wanted)));
+  return runtimeFiles(scene.release.images.pause, scene.wide, traits, scene.defaults).map((wanted) => goal(fileOfNode(scene, context, wanted)));
 }
 
 function runningRuntime(scene: Scene): Planned<Action> {

@@ -18,13 +18,16 @@ export function fieldLines(...fields: readonly string[]): string {
   return `jsonpath={range .items[*]}${fields.map((field) => `{${field}}`).join('{"|"}')}{"\\n"}{end}`;
 }
 
+/** Shell that sets `$own` to the URL of the node's own API server, or to nothing. */
+export const OWN_URL = `own=$(sed -n 's/^ *server: *//p' ${CONTROLLER_KUBECONFIG} 2>/dev/null | head -n 1)`;
+
 /**
  * Shell that makes every later `kubectl` ask the node's own API server. kubeadm wrote its address into the controller manager's kubeconfig.
  * The answer then comes from this control plane. It also comes before the endpoint is served there, and while the proxy is down.
  * `kubernetes` is a name in every API server's certificate (kubeadm, phases/certs).
  */
 export const OWN_API_SERVER = `kubectl() {
-  own=$(sed -n 's/^ *server: *//p' ${CONTROLLER_KUBECONFIG} 2>/dev/null | head -n 1)
+  ${OWN_URL}
   if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
 }`;
 

@@ -91,7 +91,7 @@ describe('images that the runtime pulls itself', () => {
 
 /** The nodes' own configuration, with registries in the scratch directory. */
 function nodeConfig(scratch: string): string {
-  const [config] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } });
+  const [config] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } }, 3);
   const text = config?.text ?? '';
   expect(text).toContain(REGISTRIES_DIR);
   return text.replace('version = 3\n', '').replaceAll(REGISTRIES_DIR, join(scratch, 'certs.d'));

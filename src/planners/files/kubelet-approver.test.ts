@@ -127,3 +127,17 @@ it('does nothing before there is a cluster', () => {
   expect(look({}).approved).toEqual([]);
   expect(readFileSync(root.at('calls'), 'utf8')).toBe('');
 });
+
+it('waits for a request with one watch, approves it without a pause, and ends the watch', () => {
+  writeFileSync(root.at('requests'), '');
+  writeFileSync(root.at('later'), line({}));
+  const watch = `echo $$ > ${root.at('pid')}; cp ${root.at('later')} ${root.at('requests')}; echo pending; exec tail -f /dev/null`;
+  root.standIn('kubectl', `case "$*" in *--watch*) ${watch};; *' configmap '*) cat ${root.at('addresses')};; *certificatesigningrequests*) cat ${root.at('requests')};; esac`);
+  const shell = kubeletApproverFiles[0]!.text.replaceAll(ADMIN_CONF, root.at('admin.conf'));
+  execFileSync('/bin/sh', ['-c', `sleep() { exit 0; }\n${shell}`], {
+    env: { PATH: `${root.at('bin')}:${process.env['PATH']}`, RUNTIME_DIRECTORY: root.at('run') },
+    timeout: 30_000,
+  });
+  expect(root.calls().at(-1)).toMatch(/certificate approve csr-abcde$/);
+  expect(() => process.kill(Number(root.read('pid')), 0)).toThrow('ESRCH');
+});

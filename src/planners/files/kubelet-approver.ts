@@ -1,6 +1,6 @@
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
-import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
+import { OWN_API_SERVER, OWN_URL, kubectl } from '../../shell/kubectl.ts';
 import { APPROVE_KUBELETS, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from './patches.ts';
 
@@ -13,6 +13,8 @@ export const KUBELET_APPROVER_INPUTS: readonly string[] = [APPROVE_KUBELETS, UNI
 const { namespace, name } = KUBELET_ADDRESSES;
 const get = (...words: readonly string[]): string => kubectl('--request-timeout=30s', 'get', ...words);
 const ADDRESSES = '{{range $node, $addresses := .data}}{{$node}} {{$addresses}}{{"\\n"}}{{end}}';
+const SERVING_REQUESTS = ['certificatesigningrequests', '--field-selector', 'spec.signerName=kubernetes.io/kubelet-serving'];
+const PENDING = '{{if .status.conditions}}{{else}}pending{{"\\n"}}{{end}}';
 /** Nodes choose the names of their requests. Everything that a node wrote is escaped, so that one request is one line. */
 const REQUESTS = [
   '{{range .items}}{{if .status.conditions}}{{else}}',
@@ -73,7 +75,7 @@ objection() {
 # Succeeds if it approved something, or if the cluster does not answer yet.
 look() {
   [ -e ${ADMIN_CONF} ] || return 0
-  ${get('certificatesigningrequests', '--field-selector', 'spec.signerName=kubernetes.io/kubelet-serving', '-o', `go-template=${REQUESTS}`)} > "$d/requests" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
+  ${get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`)} > "$d/requests" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
   [ -s "$d/requests" ] || return 1
   ${get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`)} > "$d/addresses" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
   # The newest of each node: one that floods the cluster with requests costs no more than any other.
@@ -90,15 +92,28 @@ look() {
   return "$found"
 }
 
+# Waits for a pending request, at most for a minute. Fails if none has come.
+await_request() {
+  [ -p "$d/events" ] || mkfifo "$d/events" || return
+  ${OWN_URL}
+  (exec ${kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--watch', '-o', `go-template=${PENDING}`)} \${own:+--server "$own" --tls-server-name kubernetes}) > "$d/events" 2> /dev/null &
+  read -r _event < "$d/events"
+  came=$?
+  { kill $!; wait $!; } 2> /dev/null
+  return "$came"
+}
+
 printf '[req]\\ndistinguished_name=dn\\nstring_mask=nombstr\\n[dn]\\n' > "$d/openssl.cnf"
 openssl ecparam -name prime256v1 -genkey -noout -out "$d/key"
 point=$(openssl pkey -in "$d/key" -pubout -outform DER | tail -c 64 | od -An -v -tx1 | tr -d ' \\n')
 ecdsa_with_sha256=300a06082a8648ce3d040302
 [ "\${1:-}" != once ] || { look; exit 0; }
-# Often for a minute, because nodes may be joining, then more and more rarely.
+# While requests stay pending, it looks often for a minute, because nodes may be joining, then more and more rarely.
 idle=0
 while :; do
-  if look; then idle=0; else idle=$((idle + 1)); fi
+  if look; then idle=0
+  elif [ -s "$d/requests" ]; then idle=$((idle + 1))
+  else idle=0; if await_request; then look; fi; fi
   if [ "$idle" -lt 16 ]; then pause=3; elif [ "$idle" -lt 72 ]; then pause=$((idle - 12)); else pause=60; fi
   sleep "$pause"
 done

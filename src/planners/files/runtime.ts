@@ -5,6 +5,7 @@ import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from './patches.ts';
 import { REGISTRIES_DIR } from './registries.ts';
+import type { DefaultsVersion } from '../../model/defaults-version.ts';
 
 export const CONTAINERD_UNIT = 'containerd.service';
 const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
@@ -28,7 +29,7 @@ const OPEN_FILES = 1_048_576;
  * registries. containerd's default has two directories, and the service that pulls images reads them as one path that does not exist (docs/design/artifacts.md, "Registries of
  * containerd").
  */
-function config(pauseImage: string, { platform }: RuntimeTraits): string {
+function config(pauseImage: string, { platform }: RuntimeTraits, defaults: DefaultsVersion): string {
   return [
     '# Written by kubewright.',
     'version = 3',
@@ -39,20 +40,23 @@ function config(pauseImage: string, { platform }: RuntimeTraits): string {
     "[plugins.'io.containerd.cri.v1.images'.registry]",
     `  config_path = '${REGISTRIES_DIR}'`,
     '',
-    ...(platform.hasCapSysResource
-      ? []
-      : [
-          "# This host has no CAP_SYS_RESOURCE: a container's oom_score_adj cannot be below the runtime's own.",
-          "[plugins.'io.containerd.cri.v1.runtime']",
-          '  restrict_oom_score_adj = true',
-          '',
-        ]),
+    ...runtimeTable(platform, defaults),
     "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]",
     "  runtime_type = 'io.containerd.runc.v2'",
     "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]",
     '  SystemdCgroup = true',
     '',
   ].join('\n');
+}
+
+/**
+ * By default, containerd reads the statistics of every container each second (`stats_collector.go`). That is a fifth of the processor time of an idle cluster, and the kubelet
+ * collects its own only every 10 s.
+ */
+function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults: DefaultsVersion): readonly string[] {
+  const settings = [...(hasCapSysResource ? [] : ['  restrict_oom_score_adj = true']), ...(defaults < 3 ? [] : ["  stats_collect_period = '10s'"])];
+  const remarks = hasCapSysResource ? [] : ["# This host has no CAP_SYS_RESOURCE: a container's oom_score_adj cannot be below the runtime's own."];
+  return settings.length === 0 ? [] : [...remarks, "[plugins.'io.containerd.cri.v1.runtime']", ...settings, ''];
 }
 
 function unit(inputs: readonly string[], { platform }: RuntimeTraits): string {
@@ -84,10 +88,10 @@ function unit(inputs: readonly string[], { platform }: RuntimeTraits): string {
   ].join('\n');
 }
 
-export function runtimeFiles(pauseImage: string, wide: Pick<ClusterWide, 'proxy'>, facts: RuntimeTraits): readonly NodeFile[] {
+export function runtimeFiles(pauseImage: string, wide: Pick<ClusterWide, 'proxy'>, facts: RuntimeTraits, defaults: DefaultsVersion): readonly NodeFile[] {
   return [
     // The file that it replaces may contain credentials of a registry.
-    { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts), isPrivate: true },
+    { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts, defaults), isPrivate: true },
     { path: UNIT_PATH, mode: '644', text: unit(containerdInputs(wide), facts) },
     { path: '/etc/crictl.yaml', mode: '644', text: `# Written by kubewright.\nruntime-endpoint: unix://${RUNTIME_SOCKET}\n` },
   ];
