@@ -64,6 +64,8 @@ export interface Blob {
   readonly path: string;
   /** A compressed copy. It is sent instead if the host can unpack it. */
   readonly packed?: PackedFile | undefined;
+  /** The host reads it once, with a program that checks its contents, and removes it. So it need not reach the disk. */
+  readonly isTemporary?: boolean;
 }
 
 export interface UploadOptions {
@@ -112,6 +114,8 @@ export type LockAnswer = { readonly taken: true; readonly before?: number } | { 
 export interface Host {
   readonly target: HostTarget;
   readonly traffic: () => Traffic;
+  /** Starts to connect, and does not wait for the login. The next request reports a failure. */
+  readonly connectAhead?: (signal: AbortSignal) => Promise<void>;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
   /** Starts a run and follows it until it ends. Throws `locked` if the host has seen a higher number or another run holds the lock. */

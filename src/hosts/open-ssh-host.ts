@@ -20,6 +20,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
   return {
     target: link.target,
     traffic: () => link.meter.traffic(),
+    connectAhead: (signal) => link.connectAhead(signal),
     read: (script, options) => readHost(link, programs.read, script, options),
     run: (request, signal) => {
       const { fence, stepId } = request;

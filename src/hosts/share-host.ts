@@ -7,6 +7,7 @@ import type { FetchOutcome, FetchRequest, ShareRequest, ShareState } from './sha
 import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 import { StallWatch } from './stall-watch.ts';
+import { syncWord } from './programs/receive.ts';
 
 interface Caller {
   readonly link: SshLink;
@@ -37,7 +38,9 @@ const OUTCOMES: readonly FetchOutcome[] = ['done', 'silent', 'broken', 'wrong'];
 export async function fetchFiles({ link, programs, stallMs }: Caller, request: FetchRequest): Promise<FetchOutcome> {
   const { from, files, signal } = request;
   using watch = new StallWatch(stallMs);
-  const text = files.map(({ sha256, sizeBytes, copy, isKept }) => [sha256, sizeBytes, copy.form, copy.sizeBytes, copy.sha256, isKept ? 'keep' : '-'].join(' ')).join('\n');
+  const text = files
+    .map(({ sha256, sizeBytes, copy, isKept, isTemporary }) => [sha256, sizeBytes, copy.form, copy.sizeBytes, copy.sha256, isKept ? 'keep' : '-', syncWord(isTemporary)].join(' '))
+    .join('\n');
   await using contact = await contactSurely({
     link,
     signal: AbortSignal.any([signal, watch.signal]),

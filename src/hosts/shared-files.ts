@@ -26,6 +26,8 @@ export interface SharedFile {
   readonly copy: SharedCopy;
   /** Whether the host keeps the copy for other nodes. */
   readonly isKept: boolean;
+  /** See `Blob`. */
+  readonly isTemporary?: boolean;
 }
 
 export interface FetchRequest {

@@ -75,6 +75,12 @@ export class SshLink {
     return session;
   }
 
+  /** Returns when ssh has started, unless it has to wait for other hosts. */
+  async connectAhead(signal: AbortSignal): Promise<void> {
+    this.#connect(signal).catch(() => undefined);
+    await new Promise((started) => setImmediate(started));
+  }
+
   /** A session whose program runs as root. */
   async #asRoot(signal: AbortSignal, release: () => void): Promise<SshSession> {
     const password = needsSudo(this.target) ? this.#settings.sudoPassword : undefined;

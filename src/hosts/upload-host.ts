@@ -12,6 +12,7 @@ import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 import type { SshSession } from './ssh-session.ts';
 import { StallWatch } from './stall-watch.ts';
+import { syncWord } from './programs/receive.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 /** How often a blob may arrive corrupt and is sent again. */
@@ -59,7 +60,7 @@ async function send(upload: WatchedUpload): Promise<void> {
     link,
     signal,
     keepInput: true,
-    request: (nonce) => ({ program: upload.program, words: [nonce, blob.sha256, blob.sizeBytes, upload.onKept === undefined ? '-' : copySize(blob)] }),
+    request: (nonce) => ({ program: upload.program, words: [nonce, blob.sha256, blob.sizeBytes, upload.onKept === undefined ? '-' : copySize(blob), syncWord(blob.isTemporary)] }),
   };
   let answering = await contactSurely(exchange);
   const tries: Tries = { corrupt: 0, fruitless: 0, reached: -1 };

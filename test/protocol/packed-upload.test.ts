@@ -15,7 +15,7 @@ import { containing, program, startHostBench } from './host-bench.ts';
 const MIB = 1024 * 1024;
 const { signal } = new AbortController();
 /** All programs that the upload needs on a minimal Debian. */
-const TOOLS = ['cat', 'chmod', 'cut', 'date', 'dpkg-deb', 'flock', 'gzip', 'head', 'mkdir', 'mv', 'openssl', 'rm', 'sh', 'sleep', 'stat', 'sync', 'truncate', 'wc'];
+const TOOLS = ['cat', 'chmod', 'cut', 'date', 'dd', 'dpkg-deb', 'flock', 'gzip', 'head', 'mkdir', 'mv', 'openssl', 'rm', 'sh', 'sleep', 'stat', 'sync', 'truncate', 'wc'];
 
 let bench: HostBench;
 let packing: PackedArtifacts;
@@ -111,6 +111,16 @@ test('a workstation without zstd sends gzip', async () => {
   });
   expect(isStored(blob)).toBe(true);
   expect([blob.packed.form, bytesSent < 0.7 * blob.sizeBytes]).toEqual(['gzip', true]);
+});
+
+test('an archive that a power cut has spoilt is sent again, and a right one is not', async () => {
+  const blob = { ...(await packedBlob({ sizeBytes: 2 * MIB })), isTemporary: true };
+  const sent = () => onHost(bench.layout.path, (host) => host.upload(blob, { signal }).then(() => host.traffic().bytesSent));
+  await sent();
+  writeFileSync(remote(blob.sha256), Buffer.alloc(blob.sizeBytes));
+  await sent();
+  expect(isStored(blob)).toBe(true);
+  expect(await sent()).toBeLessThan(MIB / 10);
 });
 
 test('a part is continued at the piece in which it ends', async () => {

@@ -39,7 +39,7 @@ describe('nodes that share files', () => {
   it('get each file from the workstation only once', async () => {
     const { exitCode, stdout, stderr } = await apply();
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);
-    expect(stderr).not.toContain('could not download files from other nodes');
+    expect(stdout).not.toContain('could not download files from other nodes');
     expect((await uplinkOf(SHARING_LAB.name)).sentBytes()).toBeLessThan(350e6);
     await cleanEverywhere();
   });
@@ -67,8 +67,8 @@ describe('nodes that share files', () => {
     const others = machines.filter(({ name }) => name !== victim);
     await askEach(others, (each) => read(each, `[ ! -e /root/server ] || cat /root/server > ${SHARE}/server`));
     const first = await ended;
-    console.log(first.stderr, first.stdout.slice(-1500));
-    expect(first.stderr).toContain('cp-1 sent wrong bytes to ');
+    console.log(first.stdout.match(/^.*(wrong bytes|other nodes|failed).*$/gm)?.join('\n'));
+    expect(first.stdout).toContain('cp-1 sent wrong bytes to ');
     const joined = await read(machine('cp-1'), 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -o name');
     expect(joined).toBe(others.map(({ name }) => `node/${name}\n`).join(''));
     await mustKubewright(['lab', 'start', `${SHARING_LAB.name}/${victim}`]);

@@ -101,6 +101,8 @@ interface LocalFile {
   readonly path: string;
   /** Whether the run itself made it. */
   readonly isOwn: boolean;
+  /** Archives of images. containerd compares their parts with their digests. */
+  readonly isTemporary: boolean;
 }
 
 function filesOf(blobs: readonly BlobRef[], { artifacts, ownFiles }: StepWorld): readonly LocalFile[] {
@@ -108,7 +110,7 @@ function filesOf(blobs: readonly BlobRef[], { artifacts, ownFiles }: StepWorld):
     const own = ownFiles?.get(artifact);
     const path = own ?? artifacts.get(artifact)?.path;
     if (path === undefined) throw new AppError('internal', `artifact ${artifact} is missing`);
-    return { sha256, sizeBytes, path, isOwn: own !== undefined };
+    return { sha256, sizeBytes, path, isOwn: own !== undefined, isTemporary: artifacts.get(artifact)?.images !== undefined };
   });
 }
 

@@ -15,6 +15,7 @@ const FILES = Array.from({ length: 20 }, (_, index) => ({ sha256: `file-${index}
 interface Machine {
   readonly name: string;
   readonly zone?: string;
+  readonly isFull?: boolean;
   readonly state?: ShareState;
   /** How downloads from this machine end. Default: well. */
   readonly serves?: (to: string) => FetchOutcome;
@@ -40,13 +41,13 @@ class Network {
   }
 
   /** Brings all files to all machines. The first one has the highest priority. */
-  async run(files = FILES): Promise<void> {
+  async run(files = FILES, packing = unpacked): Promise<void> {
     const lanes = new Set(this.#machines.map(({ name }) => laneId(name)));
     const exchange = new FileExchange({
       runId: 'r',
       neighbours: new Map(this.#machines.map(({ name, zone }) => [laneId(name), { address: name, zone }])),
       wanted: new Map(files.map(({ sha256 }) => [sha256, lanes])),
-      packing: unpacked,
+      packing,
       onWarning: (line) => this.warnings.push(line),
     });
     const deliver = (machine: Machine, index: number): Promise<void> =>
@@ -58,7 +59,7 @@ class Network {
     return files.every(({ sha256 }) => this.held.get(name)?.has(sha256) === true);
   }
 
-  #host({ name, state = 'open' }: Machine): Host {
+  #host({ name, state = 'open', isFull = false }: Machine): Host {
     this.held.set(name, new Set());
     const copies = new Set<string>();
     this.#copies.set(name, copies);
@@ -69,14 +70,16 @@ class Network {
         return state;
       },
       unshare: async () => void this.open.delete(name),
-      upload: async ({ sha256 }, { onKept }) => {
+      upload: async ({ sha256, sizeBytes, packed }, { onKept, onProgress, onDamaged }) => {
         this.#uploading += 1;
         this.mostUploads = Math.max(this.mostUploads, this.#uploading);
         await this.#time();
         this.#uploading -= 1;
         this.uploads.push(`${sha256} to ${name}`);
         this.held.get(name)?.add(sha256);
-        if (onKept === undefined) return;
+        onProgress?.(sizeBytes, sizeBytes);
+        if (packed?.path === '/damaged') return onDamaged?.(packed);
+        if (onKept === undefined || isFull) return;
         copies.add(sha256);
         onKept();
       },
@@ -169,6 +172,21 @@ describe('all nodes get everything, and it is said', () => {
     await isFine(network, machines);
     expect(network.fetches.filter((line) => line.startsWith('cp-1 ')).length).toBeLessThanOrEqual(3);
     expect(network.uploads.length).toBeLessThanOrEqual(2 * FILES.length + 3);
+  });
+
+  it('if the first node has no room for copies: kubewright says so, and the next one shares', async () => {
+    const machines = cluster(3).map((machine, index) => ({ ...machine, isFull: index === 0 }));
+    const network = new Network(machines);
+    await isFine(network, machines);
+    expect(network.warnings).toEqual([expect.stringMatching(/^cp-1 cannot keep files for other nodes/)]);
+    expect(network.uploads.length).toBeLessThanOrEqual(2 * FILES.length);
+  });
+
+  it('if a compressed copy is damaged: nodes share the file as it is', async () => {
+    const network = new Network(cluster(3));
+    await network.run(FILES.slice(0, 1), { ...unpacked, packed: async () => ({ form: 'zstd', path: '/damaged', sizeBytes: 300 }) });
+    expect(network.uploads).toHaveLength(2);
+    expect(network.warnings).toEqual([]);
   });
 
   it('if nodes do not reach each other: the workstation sends everything', async () => {

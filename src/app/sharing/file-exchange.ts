@@ -12,6 +12,7 @@ import { nextTransfer } from './next-transfer.ts';
 import { SharingRecord } from './sharing-record.ts';
 import type { SharesOptions } from './shares.ts';
 import { Shares } from './shares.ts';
+import type { PackedFile } from '../../hosts/packed-file.ts';
 
 export interface ExchangeOptions extends SharesOptions {
   readonly packing: PackedArtifacts;
@@ -47,7 +48,7 @@ const VERIFY_MS = 120_000;
 
 /**
  * Brings files to nodes. The workstation sends each file once, and the nodes pass it on. It sends a file again only to nodes that cannot get it from another one.
- * `next-transfer.ts` decides who sends what to whom. `reach.ts` remembers which nodes cannot exchange files.
+ * `next-transfer.ts` decides who sends what to whom. `sharing-record.ts` remembers which nodes cannot exchange files.
  */
 export class FileExchange {
   readonly #options: ExchangeOptions;
@@ -58,6 +59,8 @@ export class FileExchange {
   readonly #holders = new Map<string, Set<LaneId>>();
   readonly #coming = new Map<string, Set<LaneId>>();
   readonly #copies = new Map<string, Promise<SharedCopy>>();
+  /** Files whose compressed copy is wrong. Nodes get and share them as they are. */
+  readonly #damaged = new Set<string>();
   readonly #early = new Map<LaneId, EarlyFiles>();
 
   constructor(options: ExchangeOptions) {
@@ -128,7 +131,7 @@ export class FileExchange {
   /** Carries out a transfer. Files that did not arrive are missing again afterwards. */
   async #run(transfer: Transfer, order: Order): Promise<void> {
     const { to, from, files } = transfer;
-    const blobs = files.flatMap((file) => order.missing.get(file) ?? []);
+    const blobs = files.flatMap((file) => order.missing.get(file) ?? []).map((blob) => (this.#damaged.has(blob.sha256) ? { ...blob, packed: undefined } : blob));
     this.#running.add(transfer);
     for (const file of files) {
       order.missing.delete(file);
@@ -164,16 +167,26 @@ export class FileExchange {
       this.#coming.get(sha256)?.delete(lane);
       this.#startNext();
     });
+    let isWhole = false;
     await host.upload(blob, {
       signal,
       onProgress: (sentBytes, totalBytes) => {
+        isWhole = sentBytes >= copySize(blob);
         watch.goesOn(sentBytes < totalBytes ? 0 : VERIFY_MS);
         onProgress(sha256, sentBytes, totalBytes);
       },
-      onDamaged: (copy) => void this.#options.packing.discard(copy).catch(() => undefined),
+      onDamaged: (copy) => this.#discard(sha256, copy),
       onKept: isKept ? () => void lanesOf(this.#holders, sha256).add(lane) : undefined,
     });
+    if (isKept && isWhole && !this.#damaged.has(sha256) && this.#holders.get(sha256)?.has(lane) !== true) this.#reach.keptNothing(lane);
     this.#arrived(order, sha256);
+  }
+
+  /** If another node has made the file from this copy, the copy is right, and the fault is that of the node. */
+  #discard(file: string, copy: PackedFile): void {
+    if (this.#holders.has(file)) return;
+    this.#damaged.add(file);
+    this.#options.packing.discard(copy).catch(() => undefined);
   }
 
   async #fetch(order: Order, from: LaneId, blobs: readonly Blob[]): Promise<void> {

@@ -13,6 +13,7 @@ export class SharingRecord {
   /** Partners with which a node failed, since its last success. */
   readonly #failedTo = new Map<LaneId, Set<LaneId>>();
   readonly #failedFrom = new Map<LaneId, Set<LaneId>>();
+  readonly #keepNothing = new Set<LaneId>();
   readonly #isTold = new Set<LaneId>();
 
   constructor(onWarning: (line: string) => void) {
@@ -31,7 +32,14 @@ export class SharingRecord {
   }
 
   maySend(lane: LaneId): boolean {
-    return this.#servers.has(lane);
+    return this.#servers.has(lane) && !this.#keepNothing.has(lane);
+  }
+
+  /** A node got a whole file and has no copy of it. Others no longer wait for its copies. */
+  keptNothing(lane: LaneId): void {
+    if (this.#keepNothing.has(lane)) return;
+    this.#keepNothing.add(lane);
+    this.#onWarning(`${lane} cannot keep files for other nodes, so your workstation sends them again. A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb`);
   }
 
   /** No node downloads from this one again. */

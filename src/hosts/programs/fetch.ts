@@ -13,7 +13,7 @@ const SLOWEST_BYTES_PER_SECOND = 100_000;
  * - `kw_unpack_copy`: makes the blob of the copy.
  */
 const FUNCTIONS = `
-kw_keep() { :; }
+kw_unpack_all() { while read -r length plain; do kw_unpack "$form" "$length" || return; done; }
 kw_watch() {
   still=0 before=0 ran=0
   while sleep 1 > /dev/null; do
@@ -24,7 +24,7 @@ kw_watch() {
   done
 }
 kw_get() {
-  bash -c 'exec 3<> "/dev/tcp/$0/$1" && printf "%s\\n" "$2" >&3 && exec head -c "$3" <&3' "$address" "$port" "$sha" "$packed" > "$copy" < /dev/null 2> /dev/null &
+  bash -c 'exec 3<> "/dev/tcp/$0/$1" && printf "%s\\n" "$2" >&3 && exec dd bs=64K count="$3" iflag=count_bytes,fullblock status=none <&3' "$address" "$port" "$sha" "$packed" >> "$copy" < /dev/null 2> /dev/null &
   getter=$!
   kw_watch "$getter" < /dev/null 2> /dev/null &
   watcher=$!
@@ -39,26 +39,24 @@ kw_unpack_copy() {
   kw_own_part
   [ ! -e "$blob" ] || { rm -f "$part"; return; }
   echo $$ > "$blob.pid"
-  truncate -s 0 "$part" || kw_unwritable
-  from=0
+  [ ! -s "$part" ] || truncate -s 0 "$part" || kw_unwritable
   kw_expect_space "$size"
-  if [ "$form" = plain ]; then cat "$copy" >&8 || kw_unwritable; else kw_pieces < "$copy"; fi
+  if [ "$form" = plain ]; then cat "$copy" >&8 || kw_unwritable; else kw_unpack_all < "$copy" >&8; fi
   kw_store || kw_end unable "$sha"
 }
 kw_fetch() {
   kw_blob
-  [ ! -e "$blob" ] || { echo "stored $sha -"; return; }
+  if kw_is_stored; then echo "stored $sha -"; return; fi
   copy=$COPIES/$sha.new
   kw_has_room "$packed" && true > "$copy" || kw_end unable "$sha"
   kw_get
   kw_unpack_copy
-  rm -f "$piece"
   if [ "$keep" = keep ] && chmod 0644 "$copy" && mv "$copy" "$COPIES/$sha"; then echo "stored $sha kept"; else rm -f "$copy"; echo "stored $sha -"; fi
 }
 `.trim();
 
 /**
- * Downloads copies of files from another node, checks them, and stores the blobs. Header: `end address port`, text: a line `SHA256 SIZE FORM COPY_SIZE COPY_SHA256 keep|-`
+ * Downloads copies of files from another node, checks them, and stores the blobs. Header: `end address port`, text: a line `SHA256 SIZE FORM COPY_SIZE COPY_SHA256 keep|- sync|-`
  * for each file. It prints `at SHA256 BYTES` every second, and `stored SHA256 kept|-` after each file. Outcomes: `done`, or why the download of a file ended, with
  * its sha256: `silent` (no connection or no answer), `broken` (too few bytes), `wrong` (other bytes), `unable` (the reason is this host).
  * The copy is compared with its digest before anything unpacks it. bash opens the connection, because no other program for that is on every system.
@@ -74,9 +72,9 @@ read -r end address port length || exit 1
 kw_text "$length"
 kw_begin fetch
 [ -d "$COPIES/" ] && command -v bash > /dev/null || kw_end unable
-copy= piece=
-trap 'rm -f "$piece" "$copy"' EXIT
-while read -r sha size form packed digest keep; do kw_fetch < /dev/null; done << KW_FILES
+copy=
+trap 'rm -f "$copy"' EXIT
+while read -r sha size form packed digest keep sync; do kw_fetch < /dev/null; done << KW_FILES
 $text
 KW_FILES
 kw_end done

@@ -4,8 +4,12 @@ import { UNPACK_FUNCTIONS } from './unpack.ts';
 /** Stays free on the host. The data of etcd is usually on the same disk. */
 const RESERVE_BYTES = 64 * 1024 * 1024;
 
+/** The value of `$sync` for a blob. */
+export const syncWord = (isTemporary = false): string => (isTemporary ? '-' : 'sync');
+
 /**
- * Functions that store a blob, wherever its bytes come from. They use `$sha` and `$size` of the blob, and set `$blob`, `$part` and `$piece`.
+ * Functions that store a blob, wherever its bytes come from. They use `$sha`, `$size` and `$sync` of the blob, and set `$blob`, `$part` and `$piece`.
+ * - `kw_is_stored`: whether the host has the blob. It removes one with other bytes, which a power cut may leave of a temporary blob.
  * - `kw_own_part`: opens the part as file 8 and locks it. If another writer received nothing for 3 s, its connection is dead, and this function kills it.
  * - `kw_expect_space DIRECTORY BYTES`: fails if the disk has less free space, apart from a reserve.
  * - `kw_unwritable`: empties the part and ends the program.
@@ -26,8 +30,12 @@ kw_expect_space() {
   kw_unwritable
 }
 kw_blob() {
-  mkdir -p "$STATE/blobs" && chmod 0700 "$STATE" || exit 1
+  [ -d "$STATE/blobs" ] || { mkdir -p "$STATE/blobs" && chmod 0700 "$STATE"; } || exit 1
   blob=$STATE/blobs/$sha part=$STATE/blobs/$sha.part piece=$STATE/blobs/$sha.piece
+}
+kw_is_stored() {
+  [ -e "$blob" ] || return 1
+  [ "$(kw_digest < "$blob")" = "$sha" ] || { rm -f "$blob"; return 1; }
 }
 kw_own_part() {
   still=0 before=
@@ -43,7 +51,7 @@ kw_own_part() {
 kw_store() {
   rm -f "$blob.pid" "$piece"
   if [ "$(kw_digest < "$part")" != "$sha" ]; then : > "$part"; return 1; fi
-  chmod 0600 "$part" && sync "$part" && mv "$part" "$blob" || kw_unwritable
+  chmod 0600 "$part" && { [ "$sync" = - ] || sync "$part"; } && mv "$part" "$blob" || kw_unwritable
 }
 ${UNPACK_FUNCTIONS}
 `.trim();

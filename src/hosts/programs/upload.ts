@@ -4,7 +4,7 @@ import { RECEIVE_FUNCTIONS } from './receive.ts';
 import { copiesIn } from './share.ts';
 
 /**
- * Receives a blob and continues after the part that the host already has. Header: `end sha256 size keep`. It answers with `##kw-run END OFFSET FORM...`, the forms
+ * Receives a blob and continues after the part that the host already has. Header: `end sha256 size keep sync`. It answers with `##kw-run END OFFSET FORM...`, the forms
  * in which it takes the rest. The next line is `FORM FROM AT`: the form of the rest, the byte of the blob with which it starts, at most OFFSET, and the byte of the
  * compressed copy. If the disk is full, the program empties the part.
  * `keep` is the size of the copy that the host keeps for other nodes, or `-`. The answer is `stored kept` if it has a whole copy.
@@ -28,10 +28,10 @@ kw_finish_copy() {
   if [ "$form" = plain ] && [ "$keep" -eq "$size" ]; then cp "$blob" "$copy" || return; fi
   [ "$(stat -c %s "$copy")" -eq "$keep" ] && chmod 0644 "$copy" && mv "$copy" "$COPIES/$sha"
 }
-read -r end sha size keep || exit 1
+read -r end sha size keep sync || exit 1
 copy=
 kw_blob
-[ ! -e "$blob" ] || kw_end present
+if kw_is_stored; then kw_end present; fi
 kw_own_part
 trap 'rm -f "$piece"' EXIT
 if [ -e "$blob" ]; then rm -f "$part"; kw_end present; fi
