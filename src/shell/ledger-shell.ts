@@ -102,11 +102,15 @@ kw_unit_state() {
 kw_sealed() { cat ${SALT} "$1" | sha256sum | cut -d' ' -f1; }
 kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{printf "%s/%s ", $2, $3}'; }`.trim();
 
+/** Exists after the first new line of a script. Later lines skip the checks of the whole ledger, which start a dozen processes. Only the CA may change within a script. */
+const CHECKED = '"$KW_IN/ledger-checked"';
+
 /**
  * The ledger is the only record of the machine before kubewright. It has one line for a path and content, and one copy for a path, so it does not grow with runs. Each line is on
  * the disk before the change that it describes.
  * - `kw_ledger PATH WHAT [SHA256]`: records that `reset` must undo this change. The line says what will be at the path. The first line for a path also says what was there. That
  *   is a file's digest, mode and owner, a link's target, a unit's state, or a kernel setting's value. The ledger keeps a copy of the old file, except for a `secret`.
+ * - `kw_json TEXT`: sets `$json` to the text as it stands between the quotes of a line.
  * - `kw_seal FILE`: the digest to record for a secret.
  * - `kw_mkdir DIRECTORY`: makes a directory and its parents, and records each.
  * - `kw_ground`: starts the ledger with the contents of directories that a cluster fills, network interfaces, the packet filter and kernel settings.
@@ -117,11 +121,14 @@ export const LEDGER_SHELL = `
 ${STATE_SHELL}
 kw_json() {
   case $1 in
-    *[!A-Za-z0-9/._:@+-]*) printf %s "$1" | tr '\\n\\t' '  ' | sed 's/[\\\\"]/\\\\&/g' ;;
-    *) printf %s "$1" ;;
+    *[!A-Za-z0-9/._:@+\\ -]*) json=$(printf %s "$1" | tr '\\n\\t' '  ' | sed 's/[\\\\"]/\\\\&/g') ;;
+    *) json=$1 ;;
   esac
 }
-kw_line() { printf '{"path":"%s","what":"%s","sha256":"%s","existed":%s,"backup":"%s","was":"%s","run":"%s"}\\n' "$(kw_json "$1")" "$2" "$3" "$4" "$5" "$(kw_json "$6")" "\${KW_RUN:-}"; }
+kw_line() {
+  kw_json "$1"; json_path=$json; kw_json "$6"
+  printf '{"path":"%s","what":"%s","sha256":"%s","existed":%s,"backup":"%s","was":"%s","run":"%s"}\\n' "$json_path" "$2" "$3" "$4" "$5" "$json" "\${KW_RUN:-}"
+}
 kw_seal() {
   kw_ground
   [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); sync ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
@@ -142,7 +149,7 @@ kw_tree_line() {
 kw_ground() {
   [ ! -e ${LEDGER} ] || return 0
   (
-    umask 077; mkdir -p ${STATE_DIR} ${BACKUP_DIR}; chmod 0700 ${STATE_DIR}
+    umask 077; mkdir -p ${STATE_DIR} ${BACKUP_DIR}; chmod 0700 ${STATE_DIR}; rm -f ${CHECKED}
     {
       for tree in ${command(...CLUSTER_TREES)}; do kw_tree_line "$tree"; done
       for directory in ${command(...CLUSTER_DIRECTORIES)}; do [ -d "$directory" ] || kw_line "$directory" directory '' false '' ''; done
@@ -177,7 +184,7 @@ kw_has() { grep -aF "$1" ${LEDGER} | grep -qa '"run":"[^"]*"}$'; }
 kw_claim() {
   [ -n "\${KW_CLUSTER:-}" ] || return 0
   authority=; [ ! -f ${AUTHORITY_FILE} ] || authority=$(kw_sha ${AUTHORITY_FILE})
-  claim="{\\"path\\":\\"$(kw_json "$KW_CLUSTER")\\",\\"what\\":\\"cluster\\",\\"sha256\\":\\"$authority"
+  kw_json "$KW_CLUSTER"; claim="{\\"path\\":\\"$json\\",\\"what\\":\\"cluster\\",\\"sha256\\":\\"$authority"
   case $(grep -a '"what":"cluster"' ${LEDGER} | tail -n 1) in "$claim"*) return 0 ;; esac
   kw_line "$KW_CLUSTER" cluster "$authority" false '' '' >> ${LEDGER}
   sync ${LEDGER}
@@ -189,18 +196,18 @@ kw_later_trees() {
 }
 kw_ledger() {
   kw_ground
-  kw_whole_lines
-  path=$(kw_json "$1"); line="{\\"path\\":\\"$path\\","
-  if kw_has "$line\\"what\\":\\"$2\\",\\"sha256\\":\\"\${3:-}\\""; then return 0; fi
-  kw_claim
-  kw_later_trees
+  [ -e ${CHECKED} ] || kw_whole_lines
+  kw_json "$1"; line="{\\"path\\":\\"$json\\","
+  is_known=; if grep -qaF "$line" ${LEDGER} && kw_has "$line"; then is_known=yes; fi
+  if [ -n "$is_known" ] && kw_has "$line\\"what\\":\\"$2\\",\\"sha256\\":\\"\${3:-}\\""; then return 0; fi
+  if [ ! -e ${CHECKED} ]; then kw_claim; kw_later_trees; : > ${CHECKED}; elif [ -f ${AUTHORITY_FILE} ]; then kw_claim; fi
   existed=false; backup=; was=
-  if ! kw_has "$line"; then kw_before "$1" "$2"; fi
+  if [ -z "$is_known" ]; then kw_before "$1" "$2"; fi
   kw_line "$1" "$2" "\${3:-}" "$existed" "$backup" "$was" >> ${LEDGER}
   sync ${LEDGER}
 }
 kw_mkdir() {
-  [ ! -d "$1" ] || return 0
+  [ ! -d "$1/" ] || return 0
   kw_mkdir "$(dirname "$1")"
   kw_ledger "$1" directory
   mkdir -p "$1"

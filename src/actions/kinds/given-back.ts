@@ -90,6 +90,16 @@ export function inOrder(items: readonly LedgerItem[]): readonly LedgerItem[] {
   return [...items].sort((a, b) => place(a) - place(b) || (a.what === 'directory' ? compareStrings(b.path, a.path) : compareStrings(a.path, b.path)));
 }
 
+/** Shell that runs these at the same time. It waits for all, and then fails if one has failed. */
+function sideBySide(shells: readonly string[]): string {
+  return [
+    'started= failure=0',
+    ...shells.map((shell) => `{\n${shell}\n} &\nstarted="$started $!"`),
+    'for job in $started; do wait "$job" || failure=$?; done',
+    '[ "$failure" = 0 ] || exit "$failure"',
+  ].join('\n');
+}
+
 function shownOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
@@ -131,12 +141,17 @@ export const givenBackKind: Kind<GivenBackAction> = {
     const wanted = new Set(items.map(({ path }) => path));
     return fact.value.items.every((item) => !wanted.has(item.path) || isAsBefore(item)) ? 'done' : 'absent';
   },
-  script: ({ items }) => ({
-    shell: [FUNCTIONS, asPlanned(items), ...inOrder(items).map(shellOf), 'systemctl daemon-reload', ...items.filter((item) => formOf(item) === 'unit').flatMap(unitBack)].join(
-      '\n',
-    ),
-    inputs: [],
-  }),
+  script: ({ items }) => {
+    const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] => inOrder(items).flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
+    const shell = [
+      ...[FUNCTIONS, asPlanned(items), ...shellsOf('unit', 'file')],
+      // Both mostly wait, for the disk and for systemd.
+      sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
+      ...shellsOf('directory', 'setting'),
+      ...items.filter((item) => formOf(item) === 'unit').flatMap(unitBack),
+    ];
+    return { shell: shell.join('\n'), inputs: [] };
+  },
   predict: ({ items }, view) =>
     withHost(view, ({ ledger, files }) => {
       if (ledger === undefined) return {};

@@ -37,8 +37,8 @@ export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
         // Does not use `kubectl apply`, which would keep entries that somebody has added.
         `found=$(${kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name')})`,
         `if [ -n "$found" ]; then verb=replace; else verb=create; fi`,
-        `${kubectl()} "$verb" -f "$KW_IN/addresses.json"`,
-        // The approver looks rarely while nothing happens, and often after a start.
+        `${kubectl()} "$verb" --validate=false -f "$KW_IN/addresses.json"`,
+        // The approver looks rarely at requests that stay pending, and often after a start.
         command('systemctl', 'try-restart', approver),
       ].join('\n'),
       inputs: [],

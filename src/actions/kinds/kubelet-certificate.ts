@@ -37,9 +37,9 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   script: ({ address, deadlineSeconds }) => ({
     shell: [
       `end=$(($(date +%s) + ${deadlineSeconds}))`,
-      `until openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} -noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
+      `until [ -e ${KUBELET_SERVING_CERTIFICATE} ] && openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} -noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
       `  [ "$(date +%s)" -lt "$end" ] || { echo 'no control plane has approved its request. For the reason, run journalctl -u kubewright-kubelet-approver on the control planes'; exit 1; }`,
-      '  sleep 0.3',
+      '  sleep 0.2',
       'done',
     ].join('\n'),
     inputs: [],

@@ -183,7 +183,13 @@ describe('values', () => {
 
 describe('a unit', () => {
   /** The ledger asks for the earlier state, and the action for the current one. */
-  const LOOKS = ['systemctl is-enabled x.service', 'systemctl is-active x.service', 'systemctl is-enabled x.service', 'systemctl show -p NeedDaemonReload --value x.service'];
+  const LOOKS = [
+    'systemctl is-enabled x.service',
+    'systemctl is-active x.service',
+    'systemctl show -p ActiveState,FragmentPath,LoadState,NeedDaemonReload x.service',
+    'systemctl is-enabled x.service',
+    'systemctl show -p NeedDaemonReload --value x.service',
+  ];
 
   it('that does not start fails the step, with the end of its log', () => {
     root.standIn('systemctl', 'case "$1" in restart) exit 1;; status) echo "it says why";; esac');
@@ -196,6 +202,15 @@ describe('a unit', () => {
     root.standIn('systemctl');
     root.run([means({ kind: 'unit', unit: 'x.service', want: 'enabled', inputs: [], onChange: 'restart' })]);
     expect(root.calls()).toEqual([...LOOKS, 'systemctl enable -q x.service']);
+  });
+
+  it.each([
+    ['/etc', 'systemctl enable -q --no-reload x.service'],
+    ['/lib', 'systemctl enable -q x.service'],
+  ])('on a new machine needs a reload only if systemd has another file: %s', (folder, call) => {
+    root.standIn('systemctl', `[ "$1" != show ] || printf '%s\\n' LoadState=loaded ActiveState=inactive FragmentPath=${folder}/systemd/system/x.service NeedDaemonReload=no`);
+    root.run([means({ kind: 'unit', unit: 'x.service', want: 'enabled', inputs: [], onChange: 'restart' })]);
+    expect(root.calls().at(-1)).toBe(call);
   });
 
   it('that is enabled already is enabled again only if systemd must read its files', () => {

@@ -6,6 +6,7 @@ import type { Reading } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 
 /**
  * A systemd unit. `running`: the process was started (or reloaded) with the current input files. So no restart is lost if a run dies after it changed a file.
@@ -44,6 +45,16 @@ const verb = ({ onChange }: UnitAction): string => (onChange === 'reload' ? 'rel
 /** Shell that succeeds if the unit starts at boot and systemd has read its files since their last change. */
 const isCurrent = (unit: string): string => `[ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ]`;
 
+/**
+ * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's current file. It fails otherwise. systemd reads a unit when it is
+ * first asked for it, and kubeadm reloads all units before it starts the kubelet. The variable keeps systemd from marking all other units as outdated (its `docs/ENVIRONMENT.md`).
+ */
+function enableNew(unit: string): string {
+  const state = `$(${command('systemctl', 'show', '-p', 'ActiveState,FragmentPath,LoadState,NeedDaemonReload', unit)} | sort | tr '\\n' ' ')`;
+  const fresh = `ActiveState=inactive FragmentPath=/etc/systemd/system/${unit} LoadState=loaded NeedDaemonReload=no `;
+  return `{ [ ! -e ${KUBELET_CONF} ] && [ "${state}" = ${quote(fresh)} ] && SYSTEMCTL_INSTALL_CLIENT_SIDE=1 ${command('systemctl', 'enable', '-q', '--no-reload', unit)}; }`;
+}
+
 export const unitKind: Kind<UnitAction> = {
   words: (action) => (action.want === 'enabled' ? `enable ${action.unit}` : `${verb(action)} ${action.unit}`),
   details: (action) =>
@@ -53,8 +64,8 @@ export const unitKind: Kind<UnitAction> = {
   script: (action) => ({
     shell: [
       command('kw_ledger', action.unit, 'unit'),
-      // Also makes systemd read all changed units again, which takes longer than most restarts.
-      `${isCurrent(action.unit)} || ${command('systemctl', 'enable', '-q', action.unit)}`,
+      // The last one also makes systemd read all changed units again, which takes longer than most restarts.
+      `${enableNew(action.unit)} || ${isCurrent(action.unit)} || ${command('systemctl', 'enable', '-q', action.unit)}`,
       ...(action.want === 'running' ? [`${command('systemctl', verb(action), action.unit)} || { systemctl status --no-pager -n 20 ${action.unit}; exit 1; }`] : []),
     ].join('\n'),
     inputs: [],

@@ -159,6 +159,9 @@ export class FakeRoot {
   }
 
   #prepare(actions: readonly Planned<Action>[], values: Readonly<Record<string, string>>): string[] {
+    // As on a host, each script gets a new directory.
+    rmSync(this.#inputs, { recursive: true });
+    mkdirSync(this.#inputs);
     for (const input of compileActions(actions).inputs) writeFileSync(join(this.#inputs, inputName(input)), values['text' in input ? input.text : input.slot] ?? '');
     return ['-c', `exec 2>&1\n${this.scriptOf(actions)}`];
   }

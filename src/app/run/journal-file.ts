@@ -8,7 +8,10 @@ const PRIVATE_FILE = 0o600;
 const PRIVATE_DIRECTORY = 0o700;
 const EXTENSION = '.jsonl';
 
-/** The journal of one run: every record is on disk when `append` returns. */
+/**
+ * The journal of one run. Every record is in the file when `append` returns, so it survives a kill. Records about the run and its steps are on the disk then, too. Those about actions
+ * are too many for that: while kubewright waits for the disk, all transfers stop.
+ */
 export interface JournalFile {
   readonly path: string;
   append(event: RunEvent): void;
@@ -26,7 +29,7 @@ export function openJournal(directory: string, run: { readonly startedAt: Date; 
     append: (event) => {
       if (!isJournalled(event)) return;
       writeWhole(file, Buffer.from(encodeRecord(event)));
-      fsyncSync(file);
+      if (!event.type.startsWith('action.')) fsyncSync(file);
     },
     close: () => closeSync(file),
   };

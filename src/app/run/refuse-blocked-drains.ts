@@ -3,7 +3,8 @@ import { blockedEvictions, waitingEvictions } from '../../facts/decisions/blocke
 import type { Budget, DrainedPod } from '../../facts/decisions/blocked-evictions.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { DeployAnswer } from '../../planners/plan-deploy.ts';
-import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
+import { OWN_DIRECTORY } from '../../facts/section-script.ts';
+import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 
 const TIMEOUT_MS = 30_000;
 const MIRROR = 'kubernetes.io/config.mirror';
@@ -60,9 +61,8 @@ export async function refuseBlockedDrains({ plan, removals }: Pick<DeployAnswer,
 
 async function refuseDrains({ nodes, canWait }: Drains, host: Host, signal: AbortSignal): Promise<readonly string[]> {
   if (nodes.length === 0) return [];
-  const list = (...words: readonly string[]): string => kubectl('--request-timeout=10s', 'get', '-A', '-o', 'json', ...words);
-  const questions = [list('poddisruptionbudgets'), ...nodes.map((node) => list('pods', '--field-selector', `spec.nodeName=${node}`))];
-  const answer = await host.read(`set -eu\n${OWN_API_SERVER}\n${questions.join(`\nprintf '\\036'\n`)}`, { signal, timeoutMs: TIMEOUT_MS });
+  const paths = ['/apis/policy/v1/poddisruptionbudgets', ...nodes.map((node) => `/api/v1/pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${node}`)}`)];
+  const answer = await host.read(`${OWN_DIRECTORY}\n${API_ACCESS}\nset -eu\n${paths.map(apiGet).join(`\nprintf '\\036'\n`)}`, { signal, timeoutMs: TIMEOUT_MS });
   const [budgets = '', ...pods] = answer.split('\u001E');
   const items = <T>(text: string): readonly T[] => (JSON.parse(text) as { readonly items: readonly T[] }).items;
   const leaving = pods.flatMap((text) => items<PodJson>(text)).flatMap(drainedPod);

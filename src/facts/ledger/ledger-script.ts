@@ -7,7 +7,7 @@ const FIELDS = `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z
 const NOW = `
 kw_file() {
   if [ -L "$1" ]; then printf 'link %s|' "$(readlink "$1")"
-  elif [ -f "$1" ]; then digest=$(sha256sum < "$1"); printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "\${digest%% *}"
+  elif [ -f "$1" ]; then digest=$(exec sha256sum < "$1"); printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "\${digest%% *}"
   elif [ -d "$1" ]; then printf 'directory|'
   else printf 'absent|'
   fi
@@ -40,8 +40,11 @@ ${STATE_SHELL}
 ${CONTAINERS_SHELL}
 ${NOW}
 [ ! -s ${LEDGER} ] || cat ${LEDGER}; echo; echo '##'
-${FIELDS} | while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now "$what" "$path"; echo; done
-printf '##containers %s\\n' "$(kw_shims | wc -w)"
-printf '##others %s\\n' "$(kw_others)"
+kw_states() { ${FIELDS} | grep "$1" '^(tree|unit|sysctl|links|chains|tables)[|]' | while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now "$what" "$path"; echo; done; }
+# The parts of a pipe run at the same time, and each prints the earlier ones after its own lines.
+{
+  printf '##containers %s\\n' "$(kw_shims | wc -w)"
+  printf '##others %s\\n' "$(kw_others)"
+} | { kw_states -aE < /dev/null; cat; } | { kw_states -avE < /dev/null; cat; }
 printf '##uploads %s\\n' "$uploads"
 }`;

@@ -42,9 +42,9 @@ function sections(probes: MergedProbes): readonly (readonly [name: string, shell
     ['addresses', PRINT_ADDRESSES],
     // If stat prints no line for a path, it is absent. That is certain only if the list is complete. Exit code 1 means absent files.
     ['stat', `${once(probes.files, `stat -c '%n|%F|%s|%a|%U:%G'`)}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
-    ['links', each(probes.files, `[ -L "$f" ] && printf '%s|%s|%s\\n' "$f" "$(readlink "$f")" "$(stat -L -c %s "$f" 2>/dev/null)"`)],
+    ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
     ['sha256', probes.files.length === 0 ? ':' : each(probes.files, '[ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"') + ' | xargs -0 -r sha256sum'],
-    ['texts', each(probes.texts, `[ -f "$f" ] && [ "$(stat -c %s "$f")" -le ${TEXT_LIMIT_BYTES} ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "$f")"`)],
+    ['texts', `${each(probes.texts, '[ -f "$f" ] && printf "%s\\0" "$f"')} | ${TEXTS}`],
     ['units', once(probes.units, 'systemctl show --no-pager -p Id,LoadState,ActiveState,UnitFileState,MainPID')],
     ['inputs', each(probes.units, `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`)],
     ['sysctls', each(probes.sysctls, `p=/proc/sys/$(echo "$f" | tr . /); [ -r "$p" ] && printf '%s|%s\\n' "$f" "$(cat "$p")"`)],
@@ -64,6 +64,18 @@ function sections(probes: MergedProbes): readonly (readonly [name: string, shell
     ['lock', 'cat /var/lib/kubewright/lock.json 2>/dev/null && date +%s'],
   ];
 }
+
+/** Prints `LINK|TARGET|SIZE` for the links in `$@`. The size is empty if there is no target. Two processes for each link would take a tenth of a second. */
+const LINKS = `[ "$#" = 0 ] || {
+  sizes=$(stat -L -c '|%n|%s|' "$@")
+  find "$@" -maxdepth 0 -printf '%p|%l\\n' | while IFS= read -r link; do
+    size=; case $sizes in *"|\${link%%|*}|"*) size=\${sizes#*"|\${link%%|*}|"} ;; esac
+    printf '%s|%s\\n' "$link" "\${size%%|*}"
+  done
+}`;
+
+/** Prints `PATH|BASE64` for the short ones of the files whose names it reads. */
+const TEXTS = `xargs -0 -r stat -L -c '%s|%n' | while IFS='|' read -r size f; do [ "$size" -le ${TEXT_LIMIT_BYTES} ] && printf '%s|%s\\n' "$f" "$(exec base64 -w0 < "$f")"; done`;
 
 /** Shell that prints the fields of a file in the format of os-release(5). */
 export function osReleaseShell(path: string): string {
