@@ -51,6 +51,17 @@ export async function measureFloor(): Promise<object> {
   }
 }
 
+/** The seconds that `bench/floor.sh` takes for three control planes and these workers. */
+export async function timeFloor(workers: number, work: string): Promise<number> {
+  try {
+    await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--workers', String(workers)]);
+    await layOut(work);
+    return round1(await runTimed('bench/floor.sh', [work]).seconds);
+  } finally {
+    await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
+  }
+}
+
 /** Creates new machines, prepares the input, and deploys. Returns the seconds of the deployment, including the check from outside after it. */
 async function onBareMachines(work: string, deploy: (work: string) => Promise<number>): Promise<number> {
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);

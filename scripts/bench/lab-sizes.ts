@@ -1,10 +1,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { cpus, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { round1, runTimed } from './run-timed.ts';
 import { uplinkOf } from './uplink.ts';
+import { timeFloor } from './floor.ts';
+import { busySeconds } from './host-load.ts';
 
 const LAB = 'kwsizes';
 const SUBNET = '10.88.211.0/24';
@@ -18,6 +20,9 @@ interface Size {
 
 const SIZES: readonly Size[] = [{ workers: 1 }, { workers: 3 }, { workers: 3, megabits: 100 }, { workers: 9 }, { workers: 10 }];
 
+/** The plain script shows which part of the time for a large lab is that of the host. */
+const SCRIPT_WORKERS = 9;
+
 /** Deploys and verifies clusters of several sizes, and counts the bytes on the uplink. If no lab can be created, returns the reason. */
 export async function measureLabSizes(): Promise<object> {
   const { problems } = await labRequirements();
@@ -29,14 +34,13 @@ export async function measureLabSizes(): Promise<object> {
       clusters.push({ ...size, ...(await deploy(size, join(directory, 'cluster.yaml'))) });
       console.log(JSON.stringify(clusters.at(-1)));
     }
-    return { clusters };
+    await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
+    return { clusters, script: { workers: SCRIPT_WORKERS, seconds: await timeFloor(SCRIPT_WORKERS, join(directory, 'floor')) } };
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await rm(directory, { recursive: true, force: true });
   }
 }
-
-const busySeconds = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 
 async function deploy({ workers, megabits }: Size, file: string): Promise<object> {
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);

@@ -8,6 +8,7 @@ import { runProgram } from '../../src/process/run-program.ts';
 import { READY_STEP } from '../../src/planners/addons/plan-addons.ts';
 import { round1 } from './run-timed.ts';
 import { QUICK_END, ROUNDS } from './lab-work.ts';
+import { awaitIdleHost } from './host-load.ts';
 
 const LAB = 'kwchanges';
 const SUBNET = '10.88.238.0/24';
@@ -38,6 +39,7 @@ export async function measureNodes(): Promise<object> {
   const directory = await mkdtemp(join(tmpdir(), 'kubewright-nodes-'));
   const file = join(directory, 'cluster.yaml');
   const apply = async (...words: readonly string[]): Promise<Applied> => {
+    await awaitIdleHost();
     const began = performance.now();
     const { stdout } = await runProgram(TOOL, ['apply', '-f', file, '--yes', '--no-verify', '-o', 'json', ...words]);
     return { seconds: round1((performance.now() - began) / 1000), stepSeconds: stepSecondsIn(stdout) };

@@ -38,6 +38,7 @@ const upgradeFigures = z.object({
   ratio: z.number(),
 });
 const sizeFigures = z.object({
+  script: z.object({ workers: z.number(), seconds: z.number() }),
   clusters: z.array(
     z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), processorSeconds: z.number(), verifySeconds: z.number(), sentMB: z.number() }),
   ),
@@ -81,7 +82,7 @@ function floorText({ medianSeconds, ratio, rounds }: z.infer<typeof floorFigures
   const rows = rounds.map(({ floorSeconds, applySeconds, applyMemoryMb }, index) => [String(index + 1), seconds(floorSeconds), seconds(applySeconds), `${applyMemoryMb} MB`]);
   return [
     'apply against a plain script',
-    '`bench/floor.sh` creates the same cluster of three control planes and a worker from the same files. It is a plain script that needs no checks, because it knows everything beforehand. Both run in turn on new machines, and end with `bench/outside-check.sh`.',
+    '`bench/floor.sh` creates the same cluster of three control planes and a worker from the same files. It is a plain script that needs no checks, because it knows everything beforehand. Both run in turn on new machines, and end with `bench/outside-check.sh`. Only `apply` [shortens the joins of control planes](design/joins-and-endpoint.md#the-kubelet-of-a-joining-control-plane).',
     markdownTable(['round', 'floor', 'apply', "memory of apply's processes"], rows),
     `Medians: ${seconds(medianSeconds.floor)} and ${seconds(medianSeconds.apply)}, ratio **${ratio}**.`,
   ];
@@ -104,7 +105,7 @@ function deploymentText({ applySeconds, verifySeconds, applyWithoutChangeSeconds
   ];
 }
 
-function sizesText({ clusters }: z.infer<typeof sizeFigures>): readonly [string, ...string[]] {
+function sizesText({ clusters, script }: z.infer<typeof sizeFigures>): readonly [string, ...string[]] {
   const rows = clusters.map(({ workers, megabits, applySeconds, processorSeconds, verifySeconds, sentMB }) => [
     `3+${workers}`,
     megabits === undefined ? 'no limit' : `${megabits} Mbit/s`,
@@ -115,6 +116,7 @@ function sizesText({ clusters }: z.infer<typeof sizeFigures>): readonly [string,
     'More nodes, and a slow line',
     'One `apply --no-verify` on bare lab machines, then `verify`. The bytes are counted on the network interface of the workstation. The processor time is that of the whole host during `apply`.',
     markdownTable(['control planes + workers', 'uplink', 'apply', 'processor time', 'verify', 'sent'], rows),
+    `All lab machines share the processors of the host. The plain script takes ${seconds(script.seconds)} for 3+${script.workers} nodes.`,
   ];
 }
 
@@ -125,7 +127,7 @@ function nodesText({ rounds }: z.infer<typeof nodeFigures>): readonly [string, .
   ]);
   return [
     'Nodes that join and leave',
-    'One `apply --no-verify` for each change of a cluster with three control planes. The API servers have `shutdown-send-retry-after=true` and `shutdown-delay-duration=5s`. A removal includes the drain and, at its end, the wait until the moved pods are ready on other nodes.',
+    'One `apply --no-verify` for each change of a cluster with three control planes. Each waits up to 30 seconds for an idle host first. The API servers have `shutdown-send-retry-after=true` and `shutdown-delay-duration=5s`. A removal includes the drain and, at its end, the wait until the moved pods are ready on other nodes.',
     markdownTable(['round', 'add a worker', 'remove it', 'add a control plane', 'remove it', 'of it drain', 'of it wait for moved pods'], rows),
   ];
 }
