@@ -219,6 +219,7 @@ describe('a wrong command line', () => {
     ['destroy', 'unknown command kubewright destroy', 'see kubewright --help'],
     ['plan --outptu text', 'unknown flag --outptu', 'did you mean --output? see kubewright plan --help'],
     ['lab up --control-plane 1', 'unknown flag --control-plane', 'did you mean --control-planes? see kubewright lab up --help'],
+    ['plan --allow remove=w-1', 'unknown flag --allow', 'plan changes nothing and needs no consent. Pass --allow to kubewright apply'],
     ['plan -x', 'unknown flag -x', 'see kubewright plan --help'],
     ['plan -o yaml', '--output takes text or json, not "yaml"', 'see kubewright plan --help'],
     ['lab up --workers many', '--workers "many": write a whole number', 'see kubewright lab up --help'],

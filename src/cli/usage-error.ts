@@ -14,9 +14,13 @@ import { errorCodes } from '../errors/codes.ts';
 import { kebab } from './flag-words.ts';
 
 const LEAST_LETTERS = 3;
+/** Flags of `apply` that people also pass to `plan`. */
+const CONSENTS = new Set(['allow', 'yes']);
 
 /** The error for a wrong command line, in kubewright's own words. `command` is the part that was understood, such as `kubewright lab up`. */
 export function usageError(error: unknown, command: string): AppError {
+  if (error instanceof FlagNotFoundError && command.endsWith(' plan') && CONSENTS.has(error.input))
+    return new AppError('usage', `unknown flag --${error.input}`, { hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`, cause: error });
   const { what, meant = [], input = '', hint = hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });
 }

@@ -103,4 +103,12 @@ describe('the nodes of a running cluster', () => {
     for (const [what, tries] of samples) expect(failed(tries), `${what}: ${inWords(tries)}`).toEqual([]);
     await isClean();
   });
+
+  it('a worker gets another name', async () => {
+    await write(nodes.map((node) => (node.name === 'w-1' ? { ...node, name: 'renamed' } : node)));
+    expect(await apply('--allow', 'rejoin=w-1')).toMatchObject({ exitCode: 0 });
+    const listed = await read(named('w-2'), 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -o name');
+    expect(listed.trim().split('\n')).toEqual(nodes.map(({ name }) => `node/${name}`).toSorted());
+    await isClean();
+  });
 });

@@ -34,5 +34,9 @@ export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot)
 
 /** Lines about nodes that kubewright does not ask about the cluster. */
 export function doubtLines(nodes: readonly ListedNode[], snapshot: Snapshot): readonly string[] {
-  return doubtsAbout(nodes, snapshot).map(({ node, evidence, fix }) => `kubewright ignores what ${node} reports about the cluster: ${evidence}; ${fix}`);
+  const known = snapshot.cluster.state === 'known' ? snapshot.cluster.value.etcdMembers : undefined;
+  const members = new Set(known?.state === 'known' ? known.value.map(({ name }) => name) : []);
+  // A member of etcd that the file lists as a worker changes its role, and the plan says so.
+  const doubted = nodes.filter(({ name, role }) => role !== 'worker' || !members.has(name));
+  return doubtsAbout(doubted, snapshot).map(({ node, evidence, fix }) => `kubewright ignores what ${node} reports about the cluster: ${evidence}; ${fix}`);
 }

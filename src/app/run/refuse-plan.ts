@@ -18,8 +18,7 @@ export function refuseWhatCannotBe(
   { unsupported, obscured, plan }: Pick<DeployAnswer, 'unsupported' | 'obscured'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
-    const what = areOfNodes(unsupported) ? `the nodes cannot change as ${path} asks` : `${path} changes settings that a running cluster cannot change`;
-    throw new AppError('refused', `${what}; nothing was changed`, {
+    throw new AppError('refused', `${headlineOf(path, unsupported)}; nothing was changed`, {
       details: unsupported.map(({ where, why }) => `${where}: ${why}`),
       hint: howToGoOn(path, unsupported),
     });
@@ -44,6 +43,12 @@ export function refuseWhatCannotBe(
 }
 
 const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean => unsupported.every(({ where }) => where.startsWith('node '));
+
+function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): string {
+  if (areOfNodes(unsupported)) return `the nodes cannot change as ${path} asks`;
+  if (unsupported.every(({ where }) => where === 'spec.kubernetes.version')) return `the cluster cannot get the version of Kubernetes in ${path}`;
+  return `${path} changes settings that a running cluster cannot change`;
+}
 
 /** The hint. If only options are missing, it contains the exact command. */
 function howToGoOn(path: string, unsupported: DeployAnswer['unsupported']): string {

@@ -25,7 +25,8 @@ function duplicates(nodes: readonly PlacedNode[], key: 'name' | 'address', code:
     if (value === undefined) return [];
     const earlier = first.get(value);
     if (earlier === undefined) first.set(value, placed);
-    return earlier === undefined ? [] : [{ code, path: ['spec', 'nodes', placed.index, key], message: `${key} ${value} is also that of spec.nodes[${earlier.index}]` }];
+    const named = key === 'address' && earlier !== undefined ? nodeWords(earlier) : `spec.nodes[${earlier?.index}]`;
+    return earlier === undefined ? [] : [{ code, path: ['spec', 'nodes', placed.index, key], message: `${key} ${value} is also that of ${named}` }];
   });
 }
 
