@@ -47,8 +47,8 @@ export async function writeFloorWork({ directory, sshConfig, plan, artifacts: li
     const text = textOf(plan, content);
     if (kind.startsWith('kubeadm-')) return write(`kubeadm/${node}.yaml`, text);
     if (kind === 'objects') return write(`objects/${`${step.id} ${path}`.replaceAll(/\W/g, '-')}.yaml`, `---\n${text}`);
-    // Files that kubeadm init creates are taken from the first control plane.
-    if (MADE_BY_INIT.test(text)) return undefined;
+    // Files that kubeadm init creates are taken from the first control plane. The key for Secrets is already there.
+    if (MADE_BY_INIT.test(text) || path === ENCRYPTION_CONFIG) return undefined;
     await write(`tree/${node}${path}`, text);
     return chmod(join(directory, 'tree', node, path), Number.parseInt(mode, 8));
   };
