@@ -76,7 +76,8 @@ export async function carryOutFile(context: CliContext, flags: ApplyFlags, { edi
         const { json, refused, newLock, loaded } = toRun;
         showPlan(context, toRun);
         sayRefused(context.terminal, refused);
-        if (json.steps.length > 0 && yes !== true && !(await isAgreed(context, { command, hint }))) return undefined;
+        const question = loaded.edited === undefined ? { command, hint } : QUESTION_OF_EDIT;
+        if (json.steps.length > 0 && yes !== true && !(await isAgreed(context, question))) return undefined;
         if (loaded.edited !== undefined) await (await context.verbs.editedFile()).saveEditedFile(loaded);
         if (newLock !== undefined) await keepNewLock(context, newLock);
         const check = flags.verify ? await checkAfter(context, { planned: toRun, fleet }) : undefined;
@@ -136,6 +137,8 @@ async function checkAfter({ verbs, interruption }: CliContext, { planned, fleet 
 }
 
 const QUESTION = { command: 'apply', hint: 'look at kubewright plan, then run apply with --yes' };
+/** The edit is not in the file yet, so `plan` and `apply` would not know it. */
+const QUESTION_OF_EDIT = { command: 'this command', hint: 'run it again with --yes' };
 
 /** If the lock cannot be written, the deployment continues. */
 async function keepNewLock({ terminal, verbs }: CliContext, { path, lock }: NonNullable<PlannedCluster['newLock']>): Promise<void> {

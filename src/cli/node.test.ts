@@ -22,6 +22,12 @@ it('leaves the file as it is when nobody agrees', async () => {
   expect(stdout).toContain('nothing was changed');
 });
 
+it('does not point to apply while the edit is not in the file', async () => {
+  const { exitCode, stderr } = await runOnBench(['node', 'remove', 'w-1'], plannedWorld());
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain('next: run it again with --yes');
+});
+
 it('names the form of a node to add', async () => {
   const { exitCode, stderr } = await runOnBench(['node', 'add', 'w-4']);
   expect(exitCode).toBe(2);

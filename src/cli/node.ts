@@ -4,6 +4,7 @@ import { applyEdited } from './apply.ts';
 import { isTakeOverAgreed, leaveAll } from './carry-out.ts';
 import type { CliContext } from './context.ts';
 import type { Placed } from './parse-placed.ts';
+import { say } from './terminal.ts';
 
 export type NodeFlags = Omit<ApplyFlags, 'check' | 'dead' | 'plan' | 'until'>;
 
@@ -64,6 +65,7 @@ export interface ReplaceFlags extends RemoveFlags {
 export async function replace(this: CliContext, { allow = [], dead, with: successor, ...flags }: ReplaceFlags, name: string): Promise<void> {
   if (!(await isTakeOverAgreed(this, flags))) return leaveAll(this);
   const consents = ['remove', 'rejoin', 'reinstalled'].map((code) => ({ code, node: name }));
+  if (successor === undefined) say(this.terminal, `without --with, kubewright replaces ${name} only if its machine was reinstalled`);
   const isRenamed = successor !== undefined && successor.name !== name;
   await applyEdited(this, { ...flags, allow: [...allow, ...consents], ...(dead === true && isRenamed && { dead: [name] }) }, successionOf(name, successor));
 }

@@ -10,6 +10,9 @@ export interface RunEnd {
 /** Maximum length of an invalid answer in an error message. */
 const LONGEST_SHOWN = 200;
 
+/** The end of the message if a restart has ended a script. It needs no further cause. */
+export const RESTARTED = 'was lost because the machine restarted';
+
 interface Names {
   readonly host: string;
   readonly stepId: string;
@@ -31,7 +34,7 @@ export function runEnd(outcome: string, { host, stepId }: Names, remarks: readon
     case 'killed':
       throw stopped(`was stopped by something else (${first})`);
     case 'absent':
-      throw stopped('was lost because the machine restarted');
+      throw new AppError('step-failed', `${stepId} on ${host} ${RESTARTED}`, { retry: 'safe', hint: `wait until ${host} has started, then continue the run` });
     case 'lost':
       throw stopped('ended without a result');
     case 'unstarted':

@@ -109,7 +109,7 @@ describe('a valid file', () => {
     const result = loadCluster(clusterText({ nodes: [controlPlane(1), controlPlane(2)] }), 'cluster.yaml', loadOptions);
     expect(result.ok && result.warnings.flatMap(formatProblem)).toEqual([
       'cluster.yaml:7:3: warning: there are 2 control planes [control-planes-even]',
-      '  why: 2: majority 2, 0 may be down; 1: majority 1, 0 may be down: the last one adds no failure tolerance',
+      '  why: etcd needs 2 of 2 members, so 0 may be down. That is the same as with 1',
       '  fix: 1 or 3 control planes',
     ]);
   });

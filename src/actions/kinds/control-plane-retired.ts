@@ -34,7 +34,7 @@ done`;
 
 export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
   words: ({ node }) => `hand over the leadership of etcd, and stop the API server of ${node}`,
-  details: ({ node }) => ({ restarts: `the API server, controller manager and scheduler of ${node}, which stop for good` }),
+  details: () => ({ restarts: 'the API server, controller manager and scheduler, which stop for good' }),
   probes: () => SERVED.map((path) => ({ probe: 'file', path, text: false }) as const),
   progress: (_action, reading) => {
     const fact = reading.read(fileKey(API_SERVER));

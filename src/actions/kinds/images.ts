@@ -4,6 +4,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR } from '../../shell/remote-paths.ts';
 import type { BlobRef, Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { count } from '../../util/count.ts';
 
 export interface ImageRef {
   readonly name: string;
@@ -47,7 +48,7 @@ ${command('rm', '-f', archive)}`;
 }
 
 export const imagesKind: Kind<ImagesAction> = {
-  words: ({ archive, images: list, isPulled }) => `${isPulled === true ? 'pull' : 'import'} ${list.length} images (${archive})`,
+  words: ({ archive, images: list, isPulled }) => `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
   details: ({ images: list, isPulled }) => ({
     command:
       isPulled === true

@@ -196,7 +196,7 @@ it('says each action in words', () => {
     write /etc/hosts
     write /etc/kubewright/ca.crt
     remove files and settings of kubewright (9); restore /etc/hosts, /usr/local/bin/kubectl
-    pull 1 images (images-node)
+    pull 1 image (images-node)
     import 2 images (images-node)
     create CoreDNS again
     create the cluster on cp-1 with kubeadm init
@@ -280,7 +280,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     config-map-entry | kube-system/kubeadm-config: ClusterConfiguration ConfigMap of all nodes
     control-plane-marked | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node cp-2 --overwrite node-role.kubernetes.io/control-plane= node.kubernetes.io/exclude-from-external-load-balancers=
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node cp-2 --overwrite node-role.kubernetes.io/control-plane:NoSchedule
-    control-plane-retired | restarts the API server, controller manager and scheduler of cp-2, which stop for good
+    control-plane-retired | restarts the API server, controller manager and scheduler, which stop for good
     endpoint-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get -n default endpointslices -l kubernetes.io/service-name=kubernetes -o 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'
     etcd-alone | cp -a /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-42
     etcd --force-new-cluster | restarts the control plane of cp-1

@@ -5,7 +5,7 @@ import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from '../preflight.ts';
-import { isOfMembership } from './removal-consents.ts';
+import { MEMBERSHIP_CODES, isOfMembership } from './removal-consents.ts';
 
 const SHOWN = 10;
 
@@ -21,7 +21,10 @@ export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given 
   const codes = checkCodes();
   const unknownCode = allowed.find(({ code }) => !codes.includes(code));
   if (unknownCode !== undefined)
-    throw new AppError('usage', `no check has the code ${JSON.stringify(unknownCode.code)}`, { hint: 'use the code from the report, or one of these', details: [...codes] });
+    throw new AppError('usage', `no check has the code ${JSON.stringify(unknownCode.code)}`, {
+      hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${MEMBERSHIP_CODES.join(', ')}`,
+      details: [...codes],
+    });
   checkConsentedNodes(cluster, allowed);
 }
 

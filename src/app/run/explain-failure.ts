@@ -11,6 +11,7 @@ import type { FailureScene } from '../../rules/diagnosis/cause.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines } from '../../rules/diagnosis/trouble-lines.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
+import { RESTARTED } from '../../hosts/run-outcome.ts';
 
 /** Timeout of the script on the machine. Each of its commands has a shorter one. */
 const SCRIPT_MS = 10_000;
@@ -51,7 +52,7 @@ export function explainFailures({ fleet, controlPlanes, deadlineMs = DEADLINE_MS
 
 /** If an upload cannot write, the problem is on the node. All other errors about artifacts are problems of the workstation. */
 function isAboutNode({ code, message }: AppError): boolean {
-  return EXPLAINED.has(code) || (code === 'artifact-failed' && message.endsWith(NOT_WRITABLE));
+  return (EXPLAINED.has(code) && !message.endsWith(RESTARTED)) || (code === 'artifact-failed' && message.endsWith(NOT_WRITABLE));
 }
 
 /** Other nodes that the error mentions, except those that it reports as healthy. */

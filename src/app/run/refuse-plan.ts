@@ -13,14 +13,14 @@ import { refuseDuringCaRotation } from './refuse-during-ca-rotation.ts';
  * cannot be seen. `host-unreachable` means that a machine is unreachable and not known as a member.
  */
 export function refuseWhatCannotBe(
-  { cluster, path }: LoadedCluster,
+  { cluster, path, edited }: LoadedCluster,
   snapshot: Snapshot,
   { unsupported, obscured, plan }: Pick<DeployAnswer, 'unsupported' | 'obscured'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
-    throw new AppError('refused', `${headlineOf(path, unsupported)}; nothing was changed`, {
+    throw new AppError('refused', `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`, {
       details: unsupported.map(({ where, why }) => `${where}: ${why}`),
-      hint: howToGoOn(path, unsupported),
+      hint: howToGoOn(path, unsupported, edited !== undefined),
     });
   }
   const { members, strangers } = unseenMachines({ cluster }, snapshot);
@@ -51,12 +51,14 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
 }
 
 /** The hint. If only options are missing, it contains the exact command. */
-function howToGoOn(path: string, unsupported: DeployAnswer['unsupported']): string {
+function howToGoOn(path: string, unsupported: DeployAnswer['unsupported'], isEdited: boolean): string {
   const options = unsupported.flatMap(({ option }) => option ?? []);
   // Each problem of a node contains its own advice, and the file is right.
   if (options.length < unsupported.length && areOfNodes(unsupported)) return 'fix what is listed for each node, then run the command again';
   if (options.length < unsupported.length) return 'change these values in the file back to those of the cluster, then run the command again';
-  return `if ${options.length === 1 ? 'it' : 'they'} will not come back: kubewright apply -f ${quote(path)} ${options.join(' ')}`;
+  // The edit is not in the file yet, so `apply` would not know it.
+  const next = isEdited ? 'pass --dead to kubewright node remove or node replace' : `kubewright apply -f ${quote(path)} ${options.join(' ')}`;
+  return `if ${options.length === 1 ? 'it' : 'they'} will not come back: ${next}`;
 }
 
 function strangerWords(count: number, isKnown: boolean): string {

@@ -3,9 +3,9 @@ import type { DepartureConsent, Removal } from '../../planners/changes/departure
 import type { Consent, Consents } from '../preflight.ts';
 
 /** Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them. `--dead NODE` needs no `--allow`. */
-const CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];
+export const MEMBERSHIP_CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];
 
-export const isOfMembership = ({ code }: Consent): boolean => CODES.includes(code);
+export const isOfMembership = ({ code }: Consent): boolean => MEMBERSHIP_CODES.includes(code);
 
 /** Nodes that the user reports as reinstalled. */
 export function reinstalledOf({ allowed }: Consents): ReadonlySet<string> {

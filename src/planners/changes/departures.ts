@@ -96,6 +96,7 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
     case 'unknown':
       return refusalOf(change)('its machine is unreachable at the address in the cluster file');
     case 'some': {
+      if (context.dead.has(node)) return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
       const why = whyNotNode(board, { node, lane }, context);
       return why === undefined ? { ...rejoins, isDown: isDown(board, node) } : refusalOf(change)(why);
     }

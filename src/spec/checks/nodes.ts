@@ -60,13 +60,12 @@ export const checkControlPlanes: Check = (file) => {
 };
 
 function evenFinding(count: number, path: readonly string[]): SpecFinding {
-  const words = (members: number): string => `${members}: majority ${majority(members)}, ${tolerance(members)} may be down`;
   return {
     code: 'control-planes-even',
     path,
     at: 'key',
     message: `there are ${count} control planes`,
-    why: `${words(count)}; ${words(count - 1)}: the last one adds no failure tolerance`,
+    why: `etcd needs ${majority(count)} of ${count} members, so ${tolerance(count)} may be down. That is the same as with ${count - 1}`,
     fix: `${count - 1} or ${count + 1} control planes`,
   };
 }
