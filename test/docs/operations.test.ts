@@ -102,3 +102,12 @@ it.each(Object.entries(situations))('%s: the commands work, and print what the p
   for (const part of shown) expect(all).toContain(part);
   expect((await run(world, 'kubewright plan')).printed).toContain('nothing to do');
 });
+
+it('rejects --dead for a node whose machine answers under a new name', async () => {
+  const world = copyWorld(deployed, loaded.cluster);
+  writeFileSync(path, FILE);
+  await situations['### Change a role or a name']?.happens?.(world);
+  const { exitCode, printed } = await run(world, 'kubewright node replace w-2 --with db-1=10.0.0.22 --dead');
+  expect(printed).toContain('its machine answers, although --dead names it');
+  expect(exitCode).toBe(5);
+});
