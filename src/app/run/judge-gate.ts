@@ -89,5 +89,6 @@ async function judgeIdentity(node: string, { fleet, expected, reader }: GateWorl
     ...findings.flatMap(({ title, evidence, fix }) => [title, ...evidence.map((line) => `  ${line}`), `  fix: ${fix}`]),
     ...unknown.map(({ what, why }) => `${what} could not be checked: ${why}`),
   ];
+  if (findings.length === 0) return closed(`the identity of ${node} could not be checked: ${[...new Set(unknown.map(({ why }) => why))].join('; ')}`, details);
   return closed(`${node} has settings or certificates of another node: ${[...findings.map(({ title }) => title), ...unknown.map(({ what }) => what)].join('; ')}`, details);
 }
