@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,6 +52,12 @@ async function deploy({ workers, megabits }: Size, file: string): Promise<object
   const before = { sentBytes: uplink.sentBytes(), busySeconds: busySeconds() };
   const applySeconds = round1(await runTimed(TOOL, ['apply', '-f', file, '--yes', '--no-verify']).seconds);
   const processorSeconds = round1(busySeconds() - before.busySeconds);
-  const verifySeconds = round1(await runTimed(TOOL, ['verify', '-f', file]).seconds);
-  return { applySeconds, processorSeconds, verifySeconds, sentMB: round1((uplink.sentBytes() - before.sentBytes) / 1e6) };
+  return { applySeconds, processorSeconds, ...verify(file), sentMB: round1((uplink.sentBytes() - before.sentBytes) / 1e6) };
+}
+
+/** Runs `verify`, and prints what it finds. A finding is a result too, so it does not end the measurements. */
+function verify(file: string): { readonly verifySeconds: number; readonly isVerified: boolean } {
+  const beganMs = performance.now();
+  const { status } = spawnSync(TOOL, ['verify', '-f', file], { stdio: ['ignore', 'inherit', 'ignore'] });
+  return { verifySeconds: round1((performance.now() - beganMs) / 1000), isVerified: status === 0 };
 }

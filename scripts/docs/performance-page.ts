@@ -40,7 +40,15 @@ const upgradeFigures = z.object({
 const sizeFigures = z.object({
   script: z.object({ workers: z.number(), seconds: z.number() }),
   clusters: z.array(
-    z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), processorSeconds: z.number(), verifySeconds: z.number(), sentMB: z.number() }),
+    z.object({
+      workers: z.number(),
+      megabits: z.number().optional(),
+      applySeconds: z.number(),
+      processorSeconds: z.number(),
+      verifySeconds: z.number(),
+      isVerified: z.boolean(),
+      sentMB: z.number(),
+    }),
   ),
 });
 const planFigures = z.object({ nodes: z.record(z.string(), z.object({ wallMs: z.number(), cpuMs: z.number() })) });
@@ -106,10 +114,11 @@ function deploymentText({ applySeconds, verifySeconds, applyWithoutChangeSeconds
 }
 
 function sizesText({ clusters, script }: z.infer<typeof sizeFigures>): readonly [string, ...string[]] {
-  const rows = clusters.map(({ workers, megabits, applySeconds, processorSeconds, verifySeconds, sentMB }) => [
+  const rows = clusters.map(({ workers, megabits, applySeconds, processorSeconds, verifySeconds, isVerified, sentMB }) => [
     `3+${workers}`,
     megabits === undefined ? 'no limit' : `${megabits} Mbit/s`,
-    ...[applySeconds, processorSeconds, verifySeconds].map(seconds),
+    ...[applySeconds, processorSeconds].map(seconds),
+    `${seconds(verifySeconds)}${isVerified ? '' : ', failed'}`,
     `${sentMB} MB`,
   ]);
   return [
