@@ -48,7 +48,7 @@ export interface Explainer {
 export interface Ports<A, G> {
   /** Picks a healthy lane of the pool, if possible one that is not `busy`. If the lane is busy, the engine asks again when it is free. */
   readonly pick: (pool: string, signal: AbortSignal, busy: ReadonlySet<LaneId>, onWaiting: (why: string, mostMs: number) => void) => Promise<LaneId>;
-  /** Whether a lane belongs to a pool. With it, the engine asks again as soon as any busy lane of the pool is free. */
+  /** Whether a lane belongs to a pool. A waiting step chooses again when one of these lanes becomes free. */
   readonly isInPool?: (pool: string, lane: LaneId) => boolean;
   /** Ends when all actions have ended. Throws an `AppError` if one fails. If the signal aborts, it stops following, and the script continues on the host. */
   readonly run: (lane: LaneId, step: Step<A, G>, context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal }) => AsyncIterable<ActionEvent>;

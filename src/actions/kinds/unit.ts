@@ -47,7 +47,7 @@ const isCurrent = (unit: string): string => `[ "$(systemctl is-enabled ${quote(u
 
 /**
  * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's current file. It fails otherwise. systemd reads a unit when it is
- * first asked for it, and kubeadm reloads all units before it starts the kubelet. The variable keeps systemd from marking all other units as outdated (its `docs/ENVIRONMENT.md`).
+ * first asked for it, and kubeadm reloads all units before it starts the kubelet. With the variable, systemctl makes the links itself.
  */
 function enableNew(unit: string): string {
   const state = `$(${command('systemctl', 'show', '-p', 'ActiveState,FragmentPath,LoadState,NeedDaemonReload', unit)} | sort | tr '\\n' ' ')`;

@@ -3,8 +3,8 @@ import { kubectl } from '../../shell/kubectl.ts';
 
 /**
  * Shell that runs next to `kubeadm join` on a control plane. It restarts the kubelet once, when the node's own API server is ready. It ends with the action, which waits for a restart that has begun.
- * The kubelet talks only to that API server, but starts before it, and doubles its pause after each failed request. So it would get its certificate up to 32 s late, and its pods up
- * to 60 s late (client-go, `certificate_manager.go` and `reflector.go`). Containers keep running.
+ * The kubelet talks only to that API server, but starts before it, and doubles its pause after each failed request. So it can get its certificate and its pods
+ * half a minute late. Containers keep running.
  */
 export const WAKE_KUBELET = `{
   until [ -e ${manifestPath('etcd')} ] && ${kubectl('--request-timeout=20s', 'get', '--raw', '/readyz')}; do sleep 0.5; done

@@ -60,7 +60,7 @@ export class ClusterReader {
    * time.
    */
   async pick(signal: AbortSignal, busy: ReadonlySet<LaneId>, { deadlineMs = PICK_DEADLINE_MS, except, onWaiting = () => undefined }: PickOptions = {}): Promise<LaneId> {
-    // Another step is about to take a control plane that it asks.
+    // If another step is asking a control plane, it will probably take it.
     const load = (lane: LaneId): number => (busy.has(lane) ? 2 : Number(this.#asked.has(lane)));
     const idleFirst = this.#lanes.filter((lane) => lane !== except).sort((a, b) => load(a) - load(b));
     try {
