@@ -13,8 +13,8 @@ const NAME = 'kubernetes';
  * Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
  */
 export const API_ACCESS = [
-  `own=$(sed -n 's|^ *server: *https://||p' ${CONTROLLER_KUBECONFIG} ${ADMIN_KUBECONFIG} 2> /dev/null | head -n 1)`,
-  `for part in certificate key; do sed -n "s/^ *client-$part-data: *//p" ${ADMIN_KUBECONFIG} 2> /dev/null | head -n 1 | base64 -d; done > "$d/admin"`,
+  `own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' ${CONTROLLER_KUBECONFIG} ${ADMIN_KUBECONFIG} 2> /dev/null)`,
+  `for part in certificate key; do sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
   'api() {',
   `  [ -s "$d/admin" ] || { echo 'there is no ${ADMIN_KUBECONFIG}' >&2; return 1; }`,
   // With curl's own user agent, the API server would indent its answers.

@@ -1,5 +1,6 @@
 import { printEncryption } from '../facts/encryption/encryption-facts.ts';
 import { printOwnEtcd } from '../facts/own-etcd/own-etcd.ts';
+import { printTexts } from '../facts/probes/file-texts.ts';
 import { COMPLETE_MARK } from '../facts/observe/host-script.ts';
 import type { CertificateFact, FileFact, HostFacts, KubeconfigFact, LockFact, PlatformFacts, RunFact, UnitFact } from '../facts/host-facts.ts';
 import { encodeRunName } from '../shell/run-name.ts';
@@ -24,7 +25,7 @@ export function askedBy(script: string): Asked {
   const words = (pattern: RegExp): readonly string[] => pattern.exec(script)?.[1]?.split(' ') ?? [];
   const eachOf = (section: string): readonly string[] => words(new RegExp(`"${section}":"'; \\{ for f in (.*?); do`));
   return {
-    texts: eachOf('texts'),
+    texts: words(/"texts":"'; \{ find -L (.*?) -maxdepth/),
     units: words(/systemctl show --no-pager -p [\w,]+ (.*?) 2>\/dev\/null/),
     certificates: eachOf('certificates'),
     kubeconfigs: eachOf('kubeconfigs'),
@@ -47,7 +48,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
     links: lines(files.flatMap(([path, file]) => (file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : []))),
     sha256: lines(files.flatMap(([path, file]) => (file.type === 'file' ? [`${file.sha256}  ${path}`] : []))),
-    texts: lines(files.flatMap(([path, file]) => (file.type === 'file' && file.text !== undefined && texts.has(path) ? [`${path}|${base64(file.text)}`] : []))),
+    texts: printTexts(files.flatMap(([path, file]) => (file.type === 'file' && file.text !== undefined && texts.has(path) ? [[path, file.text] as const] : []))),
     units: unitFacts
       .map(([id, unit]) => lines([`MainPID=${unit.mainPid}`, `Id=${id}`, `LoadState=${unit.load}`, `ActiveState=${unit.active}`, `UnitFileState=${unit.enabled}`]))
       .join('\n'),
@@ -63,7 +64,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     kubeconfigs: only(facts.kubeconfigs, asked.kubeconfigs)
       .map(([path, kubeconfig]) => `#${path}\n${kubeconfigLines(kubeconfig)}`)
       .join(''),
-    podhosts: lines(Object.entries(facts.podHosts).map(([uid, text]) => `/var/lib/kubelet/pods/${uid}/etc-hosts|${base64(text)}`)),
+    podhosts: printTexts(Object.entries(facts.podHosts).map(([uid, text]) => [`/var/lib/kubelet/pods/${uid}/etc-hosts`, text])),
     // For preflight, all simulated machines are suitable.
     preflight: '',
     etcddata: facts.hasEtcdData ? 'yes\n' : '',

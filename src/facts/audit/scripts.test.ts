@@ -36,7 +36,8 @@ function process(pid: number, args: readonly string[], { unit = '', pod = 'x', e
   put(`proc/${pid}/stat`, `${pid} (x y) S ${Array.from({ length: 40 }, (_, index) => index + 4).join(' ')}\n`);
   put(`proc/${pid}/cgroup`, unit === '' ? `0::/kubepods.slice/kubepods-${pod}.slice/cri-containerd-1.scope\n` : `0::/system.slice/${unit}\n`);
   mkdirSync(at(`proc/${pid}/ns`), { recursive: true });
-  symlinkSync(net, at(`proc/${pid}/ns/net`));
+  put(net, '');
+  symlinkSync(at(net), at(`proc/${pid}/ns/net`));
   symlinkSync(root, at(`proc/${pid}/root`));
 }
 

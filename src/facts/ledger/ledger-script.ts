@@ -4,6 +4,7 @@ import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
 /** Prints `WHAT|PATH` of each line in the form of `kw_line`. Lines of early versions do not contain the earlier state. */
 const FIELDS = `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z]+)","sha256":"[0-9a-f]*",.*\\}$/\\2|\\1/p' ${LEDGER} | sed 's/\\\\\\(.\\)/\\1/g' | sort -u`;
 
+/** `kw_files` prints the same as `kw_file` for many paths, with a few processes for all of them. */
 const NOW = `
 kw_file() {
   if [ -L "$1" ]; then printf 'link %s|' "$(readlink "$1")"
@@ -11,6 +12,18 @@ kw_file() {
   elif [ -d "$1" ]; then printf 'directory|'
   else printf 'absent|'
   fi
+}
+kw_files() {
+  set --
+  while IFS='|' read -r _what path; do
+    if [ -L "$path" ] || [ -f "$path" ]; then set -- "$@" "$path"; else printf '%s\\t' "$path"; kw_file "$path"; echo; fi
+  done
+  [ "$#" -gt 0 ] || return 0
+  find "$@" -maxdepth 0 -type l -printf '%p\\tlink %l|\\n'
+  {
+    find "$@" -maxdepth 0 -type f -exec sha256sum -z {} + | tr '\\0' '\\n'
+    find "$@" -maxdepth 0 -type f -exec stat --printf '%n\\tfile %a %U:%G|\\n' {} +
+  } | awk -F'\\t' 'NF == 1 { digest[substr($0, 67)] = substr($0, 1, 64); next } { print $0 digest[$1] }'
 }
 kw_tree() {
   if [ -d "$1" ]; then printf '%s %s|' "$(find "$1/" -mindepth 1 | wc -l)" "$(stat -Lc '%a %U:%G' "$1")"; else printf 'absent|'; fi
@@ -40,11 +53,14 @@ ${STATE_SHELL}
 ${CONTAINERS_SHELL}
 ${NOW}
 [ ! -s ${LEDGER} ] || cat ${LEDGER}; echo; echo '##'
-kw_states() { ${FIELDS} | grep "$1" '^(tree|unit|sysctl|links|chains|tables)[|]' | while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now "$what" "$path"; echo; done; }
+places=$(${FIELDS})
+kw_places() { printf %s "$places" | grep "$1" '^(file|program)[|]/'; }
+kw_states() { while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now "$what" "$path"; echo; done; }
 # The parts of a pipe run at the same time, and each prints the earlier ones after its own lines.
 {
   printf '##containers %s\\n' "$(kw_shims | wc -w)"
   printf '##others %s\\n' "$(kw_others)"
-} | { kw_states -aE < /dev/null; cat; } | { kw_states -avE < /dev/null; cat; }
+  kw_places -aE | kw_files
+} | { kw_places -avE | kw_states; cat; }
 printf '##uploads %s\\n' "$uploads"
 }`;

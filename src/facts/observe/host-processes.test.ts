@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { mergeProbes } from '../probe-request.ts';
+import { parseTexts } from '../probes/file-texts.ts';
 import { hostScript } from './host-script.ts';
 import { sectionsOf } from './sections.ts';
 
@@ -23,7 +24,8 @@ function process(pid: number, args: readonly string[], cgroup: string, network =
   put(`proc/${pid}/cgroup`, `9:memory:/\n0::${cgroup}\n`);
   mkdirSync(join(root, `proc/${pid}/ns`), { recursive: true });
   rmSync(join(root, `proc/${pid}/ns/net`), { force: true });
-  symlinkSync(network, join(root, `proc/${pid}/ns/net`));
+  put(network, '');
+  symlinkSync(join(root, network), join(root, `proc/${pid}/ns/net`));
 }
 
 /** The whole answer of a machine whose `/proc` and pods are those in `root`, and one section of it. */
@@ -62,9 +64,11 @@ it('hosts files that pods have filled do not fill the answer', () => {
   const header = '# Kubernetes-managed hosts file (host network).\n';
   put('pods/0/etc-hosts', `${header}127.0.0.1 localhost\n`);
   put('pods/1/etc-hosts', '# Kubernetes-managed hosts file.\n');
-  for (let pod = 2; pod < 60; pod += 1) put(`pods/${pod}/etc-hosts`, `${header}${'x'.repeat(1_000_000)}`);
-  const { answer, lines } = look('podhosts');
-  expect(lines[0]).toBe(`${root}/pods/0/etc-hosts|${Buffer.from(`${header}127.0.0.1 localhost\n`).toString('base64')}`);
-  expect(lines.some((line) => line.startsWith(`${root}/pods/1/`))).toBe(false);
+  for (let pod = 2; pod < 60; pod += 1) put(`pods/${pod}/etc-hosts`, `${header}${'x'.repeat(pod < 20 ? 1_000_000 : 60_000)}`);
+  const { answer } = look('podhosts');
+  const texts = parseTexts(sectionsOf(answer).get('podhosts') ?? '');
+  expect(texts.get(`${root}/pods/0/etc-hosts`)).toBe(`${header}127.0.0.1 localhost\n`);
+  expect(texts.has(`${root}/pods/1/etc-hosts`)).toBe(false);
+  expect([...texts.values()].slice(1).every((text) => text.length === header.length + 60_000)).toBe(true);
   expect(answer.length).toBeLessThan(3_000_000);
 });

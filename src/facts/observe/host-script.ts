@@ -1,6 +1,6 @@
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { MergedProbes } from '../probe-request.ts';
-import { command } from '../../shell/quote.ts';
+import { command, quote } from '../../shell/quote.ts';
 import { PREFLIGHT } from '../preflight/preflight-script.ts';
 import { LEDGER_STATE } from '../ledger/ledger-script.ts';
 import { ENCRYPTION_STATE } from '../encryption/encryption-facts.ts';
@@ -11,7 +11,7 @@ import { PRINT_IDENTITY } from '../probes/identity.ts';
 import { kubeconfigShell } from '../probes/kubeconfigs.ts';
 import { processesShell } from '../probes/processes.ts';
 import { packagesShell } from '../probes/packages.ts';
-import { TEXT_LIMIT_BYTES } from '../section-script.ts';
+import { textsShell } from '../probes/file-texts.ts';
 
 /** Processes whose arguments and start times are facts: the components of a cluster and the container runtime. */
 const OBSERVED_PROCESSES = ['containerd', 'etcd', 'haproxy', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'];
@@ -46,10 +46,10 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['stat', `${once(probes.files, `stat -c '%n|%F|%s|%a|%U:%G'`)}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
     ['sha256', probes.files.length === 0 ? ':' : each(probes.files, '[ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"') + ' | xargs -0 -r sha256sum'],
-    ['texts', `${each(probes.texts, '[ -f "$f" ] && printf "%s\\0" "$f"')} | ${TEXTS}`],
+    ['texts', probes.texts.length === 0 ? ':' : textsShell(NL_WORDS(probes.texts))],
     ['units', once(probes.units, 'systemctl show --no-pager -p Id,LoadState,ActiveState,UnitFileState,MainPID')],
     ['inputs', each(probes.units, `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`)],
-    ['sysctls', each(probes.sysctls, `p=/proc/sys/$(echo "$f" | tr . /); [ -r "$p" ] && printf '%s|%s\\n' "$f" "$(cat "$p")"`)],
+    ['sysctls', probes.sysctls.map(sysctlShell).join('\n') || ':'],
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],
     // The filter leaves out each image's second entry, which is named by its ID.
     ['images', `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`],
@@ -84,8 +84,11 @@ const LINKS = `[ "$#" = 0 ] || {
   done
 }`;
 
-/** Prints `PATH|BASE64` for the short ones of the files whose names it reads. */
-const TEXTS = `xargs -0 -r stat -L -c '%s|%n' | while IFS='|' read -r size f; do [ "$size" -le ${TEXT_LIMIT_BYTES} ] && printf '%s|%s\\n' "$f" "$(exec base64 -w0 < "$f")"; done`;
+/** The shell's `read` takes one byte at a time, and the kernel answers only the first read of a number. */
+function sysctlShell(name: string): string {
+  const path = quote(`/proc/sys/${name.replaceAll('.', '/')}`);
+  return `[ -r ${path} ] && printf '%s|%s\\n' ${quote(name)} "$(exec cat ${path})"`;
+}
 
 /** Shell that prints the fields of a file in the format of os-release(5). */
 export function osReleaseShell(path: string): string {
@@ -107,13 +110,8 @@ const PLATFORM = [
   `printf 'boot|%s\\n' "$(cat /proc/sys/kernel/random/boot_id)"`,
 ].join('\n');
 
-/**
- * Hosts files of pods on the host's network. Other pods do not have the host's entries. A pod can write anything into its own file, so only whole lines up to a total size are
- * printed.
- */
-const POD_HOSTS = `for f in $(grep -lsF '${HOST_NETWORK_HEADER}' /var/lib/kubelet/pods/*/etc-hosts); do
-  printf '%s|%s\\n' "$f" "$(head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0)"
-done | awk -v left=${POD_HOSTS_LIMIT_BYTES} '(left -= length($0)) < 0 { exit } 1'`;
+/** Hosts files of pods on the host's network. Other pods do not have the host's entries. A pod can write anything into its own file, so the total size is limited. */
+const POD_HOSTS = `${textsShell('/var/lib/kubelet/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | head -c ${POD_HOSTS_LIMIT_BYTES}`;
 
 /**
  * The script that answers all requests in one round trip. It prints one JSON object: the name of each section and its output in base64. It changes nothing.

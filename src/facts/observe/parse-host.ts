@@ -7,6 +7,7 @@ import { parseEncryption } from '../encryption/encryption-facts.ts';
 import { parseOwnEtcd } from '../own-etcd/own-etcd.ts';
 import { parseAddresses } from '../probes/addresses.ts';
 import { certificateFact, parseCertificates } from '../probes/certificates.ts';
+import { parseTexts } from '../probes/file-texts.ts';
 import { parseIdentity } from '../probes/identity.ts';
 import { kubeconfigFact, parseKubeconfigs } from '../probes/kubeconfigs.ts';
 import { parsePackages } from '../probes/packages.ts';
@@ -36,7 +37,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     identity: parseIdentity(of('identity'), platform.container),
     platform,
     addresses: parseAddresses(of('addresses')),
-    files: parseFiles(probes.files, { stat: of('stat'), links: of('links'), digests: of('sha256'), texts: of('texts') }),
+    files: parseFiles(probes, { stat: of('stat'), links: of('links'), digests: of('sha256'), texts: of('texts') }),
     units: parseUnits(of('units'), of('inputs')),
     sysctls: { ...Object.fromEntries(probes.sysctls.map((name) => [name, undefined])), ...parsePairs(of('sysctls')) },
     packages: { ...Object.fromEntries(probes.packages.map((name) => [name, undefined])), ...parsePackages(of('packages')) },
@@ -44,7 +45,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     processes: parseProcesses(of('processes')),
     certificates: Object.fromEntries(parseCertificates(of('certificates')).flatMap(([path, [first]]) => (first === undefined ? [] : [[path, certificateFact(first)]]))),
     kubeconfigs: Object.fromEntries(parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw)])),
-    podHosts: Object.fromEntries(linesOf(of('podhosts')).map((line) => podHostsEntry(line))),
+    podHosts: Object.fromEntries([...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text])),
     hasEtcdData: of('etcddata').trim() === 'yes',
     runs: parseRuns(of('runs')),
     lock: parseLock(of('lock')),
@@ -57,11 +58,6 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
 
 function parsePairs(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(linesOf(text).map((line) => fieldsOf(line, 2) as [string, string]));
-}
-
-function podHostsEntry(line: string): [string, string] {
-  const [path = '', content = ''] = fieldsOf(line, 2);
-  return [path.split('/').at(-2) ?? path, decodeBase64(content)];
 }
 
 function parsePlatform(text: string, modules: string): PlatformFacts {
@@ -105,13 +101,14 @@ interface FileSections {
   readonly texts: string;
 }
 
-function parseFiles(paths: readonly string[], sections: FileSections): Readonly<Record<string, FileFact>> {
+function parseFiles({ files: paths, texts: wanted }: MergedProbes, sections: FileSections): Readonly<Record<string, FileFact>> {
   const lines = linesOf(sections.stat);
   if (lines.at(-1) !== COMPLETE_MARK) throw unreadable('its list of files ends early');
   const stats = new Map(lines.map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
   const links = new Map(linesOf(sections.links).map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
   const digests = new Map(linesOf(sections.digests).map((line) => [line.slice(66), line.slice(0, 64)] as const));
-  const texts = new Map(linesOf(sections.texts).map((line) => fieldsOf(line, 2) as [string, string]));
+  const empty = wanted.filter((path) => stats.get(path)?.[1] === '0').map((path) => [path, ''] as const);
+  const texts = new Map([...empty, ...parseTexts(sections.texts)]);
   const facts = paths.map((path) => [path, fileFact(stats.get(path), links.get(path), digests.get(path), texts.get(path))] as const);
   return Object.fromEntries(facts.flatMap(([path, fact]) => (fact === undefined ? [] : [[path, fact]])));
 }
@@ -123,7 +120,7 @@ function fileFact(stat: readonly string[] | undefined, link: readonly string[] |
   const [kind = '', size = '0', mode = '', owner = ''] = stat;
   if (kind === 'directory') return { type: 'directory', mode, owner };
   if (digest === undefined) return undefined;
-  return { type: 'file', sha256: digest, sizeBytes: Number(size), mode, owner, ...(text !== undefined && { text: decodeBase64(text) }) };
+  return { type: 'file', sha256: digest, sizeBytes: Number(size), mode, owner, ...(text !== undefined && { text }) };
 }
 
 /** A link's target may contain `|`. The last field is the size of the file behind the link. It is empty if that file does not exist. */

@@ -53,7 +53,7 @@ const CLOUD_INIT = `grep -HEs '^[[:space:]]*manage_etc_hosts:' /etc/cloud/cloud.
 const ALWAYS = [
   `printf 'user|%s\\n' "$(id -u)"`,
   `printf 'clock|%s\\n' "$(date +%s%3N)"`,
-  `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || printf 'link|%s|%s\\n' "\${i##*/}" "$(cat "$i/mtu")"; done`,
+  `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || { mtu=; read -r mtu < "$i/mtu"; printf 'link|%s|%s\\n' "\${i##*/}" "$mtu"; }; done`,
   `[ -e ${PREPARED} ] && echo 'prepared|yes'`,
 ].join('\n');
 

@@ -8,8 +8,8 @@ export const PRINT_IDENTITY = [
   'hostname',
   'cat /etc/machine-id 2>/dev/null || echo',
   'cat /sys/class/dmi/id/product_uuid 2>/dev/null || echo',
-  `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || printf 'mac|%s|%s\\n' "\${i##*/}" "$(cat "$i/address" 2>/dev/null)"; done`,
-  `for k in /etc/ssh/ssh_host_*_key.pub; do [ -f "$k" ] && printf 'key|%s\\n' "$(cut -d' ' -f1,2 "$k")"; done`,
+  `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || { mac=; read -r mac 2>/dev/null < "$i/address"; printf 'mac|%s|%s\\n' "\${i##*/}" "$mac"; }; done`,
+  `for k in /etc/ssh/ssh_host_*_key.pub; do [ -f "$k" ] && { read -r type key _comment < "$k"; printf 'key|%s %s\\n' "$type" "$key"; }; done`,
 ].join('\n');
 
 /** `container`: the output of `systemd-detect-virt --container`. */

@@ -24,11 +24,11 @@ const UNIT_AND_ENVIRONMENT = `
  */
 export function processesShell(names: readonly string[], { hasEnvironment = false } = {}): string {
   return `${FOREIGN_PROCESS_SHELL}
-own=$(readlink /proc/1/ns/net) k=0 proxies=0
+k=0 proxies=0
 for p in /proc/[0-9]*; do
   read -r n < $p/comm 2>/dev/null || continue
   case "$n" in ${names.map((name) => name.slice(0, 15)).join('|')}) ;; *) continue ;; esac
-  [ "$(readlink $p/ns/net)" = "$own" ] || continue
+  [ $p/ns/net -ef /proc/1/ns/net ] || continue
   if kw_foreign $p; then [ "$n" = kube-proxy ] && [ "$proxies" -lt ${MOST_PROXIES} ] || continue; proxies=$((proxies + 1)); fi
   k=$((k + 1)); [ "$k" -le ${MOST_PROCESSES} ] || break
   { read -r stat < $p/stat; } 2>/dev/null || continue

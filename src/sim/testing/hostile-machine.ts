@@ -5,6 +5,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import { statusScript } from '../../facts/observe/status-view.ts';
+import { printTexts } from '../../facts/probes/file-texts.ts';
 import type { Host } from '../../hosts/host.ts';
 
 /** Part of everything that the hostile machine invents. If it appears elsewhere, something got through. */
@@ -97,7 +98,7 @@ function withControlPlane(answer: Sections, whose: Behaviour['ca']): Sections {
   const added: Sections = {
     stat: paths.map((path) => `${path}|regular file|${ca.length}|600|root:root\n`).join(''),
     sha256: paths.map((path) => `${'6'.repeat(64)}  ${path}\n`).join(''),
-    ...(whose === 'its own' && { texts: `${CLUSTER_CA}|${base64(ca)}\n` }),
+    ...(whose === 'its own' && { texts: printTexts([[CLUSTER_CA, ca]]) }),
     processes: `666|1|${base64('kube-apiserver\0')}\n`,
   };
   const isOther = (line: string): boolean => !paths.some((path) => line.includes(path));
