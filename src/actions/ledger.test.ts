@@ -271,6 +271,36 @@ describe('what is given back', () => {
     expect([readFileSync(first, 'utf8'), readFileSync(last, 'utf8'), existsSync(root.at('calls'))]).toEqual([OURS, 'somebody was here', false]);
   });
 
+  it('is nothing if a file changes while the units are disabled', () => {
+    const path = root.at('etc', 'a');
+    root.run([write(path)], values);
+    const unit: LedgerItem = { path: 'ours.service', what: 'unit', existed: true, backup: '', was: 'disabled inactive', written: [], now: 'enabled inactive', digest: '' };
+    const items = [unit, itemAt(root.ledgerFacts(), path)];
+    root.standIn('systemctl', `echo theirs > ${path}`);
+    expect(root.run([giveBack(items)]).exitCode).toBe(DRIFTED_EXIT);
+    expect(readFileSync(path, 'utf8')).toBe('theirs\n');
+  });
+
+  it('is nothing if a file has become a link to the same bytes', () => {
+    const path = root.at('etc', 'a');
+    root.run([write(path)], values);
+    const items = [itemAt(root.ledgerFacts(), path)];
+    rmSync(path);
+    symlinkSync(put(root.at('etc', 'b'), OURS), path);
+    expect(root.run([giveBack(items)]).exitCode).toBe(DRIFTED_EXIT);
+    expect(itemAt(root.ledgerFacts(), path)).toMatchObject({ now: `link ${root.at('etc', 'b')}`, digest: '' });
+  });
+
+  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])('is a file with the name %j, each with its own digest', (name) => {
+    const [odd, other] = [root.at('etc', name), root.at('etc', 'a')];
+    root.run([write(odd), write(other)], values);
+    writeFileSync(other, 'theirs');
+    const facts = root.ledgerFacts();
+    expect([itemAt(facts, odd), itemAt(facts, other)]).toMatchObject([OURS, 'theirs'].map((text) => ({ now: `file 600 ${OWNER}`, digest: sha256(text) })));
+    expect(root.run([giveBack([itemAt(facts, odd)])]).exitCode).toBe(0);
+    expect(readdirSync(root.at('etc'))).toEqual(['a']);
+  });
+
   it('is a setting where the kernel has it, and nothing where its module is not loaded', () => {
     const [there, gone] = [put(root.at('proc/sys/net/there'), '0'), put(root.at('proc/sys/net/bridge/gone'), '0')];
     const set = (path: string) => goal({ kind: 'sysctl', name: path.slice(root.at('proc/sys/').length).replaceAll('/', '.'), value: '1' });

@@ -87,6 +87,24 @@ describe('a node that is stopped', () => {
     expect(readdirSync(root.at('run/netns'))).toEqual(['cni-b']);
   });
 
+  const BOTH_TREES = [RUNTIME_TREE, { ...RUNTIME_TREE, path: '/var/lib/containerd' }];
+
+  it.each([
+    ['a pod has a network of its own', ['cni-a'], BOTH_TREES, 1],
+    ['the data of the runtime stays', [], [RUNTIME_TREE], 1],
+    ['all pods use the network of the host, and the runtime goes', [], BOTH_TREES, 0],
+  ])('needs the runtime to remove pods only for a reason: %s', (_case, networks, items, removals) => {
+    for (const name of networks) put(`run/netns/${name}`, '');
+    put(`${TASKS_DIR}/k8s.io/x/config.json`, networks.map(sandbox).join(''));
+    using _answers = { [Symbol.dispose]: listenOn(root.at(RUNTIME_SOCKET)) };
+    root.standIn('crictl');
+    root.lacks('ctr');
+    startAs(11, SHIM, OWN);
+    expect(stop({ items }).exitCode).toBe(0);
+    expect(callsOf('crictl').filter((call) => call.includes(' rmp '))).toHaveLength(removals);
+    expect(callsOf('end-process')).toEqual(['end-process 11']);
+  });
+
   it('ends its containers, and none of a cluster inside of a container or a lab', () => {
     startAs(11, SHIM, OWN);
     startAs(12, SHIM, NESTED);

@@ -35,7 +35,7 @@ kw_empty() {
   find "$1/" -xdev -mindepth 1 -delete
 }`.trim();
 
-/** Shell that restores one path. */
+/** Shell that restores one path, except a new file. */
 function shellOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
@@ -69,8 +69,7 @@ function modeBack({ path, was }: LedgerItem): string {
 }
 
 function restoreOf(item: LedgerItem): string {
-  const { path, existed, was } = item;
-  if (!existed) return command('rm', '-f', '--', path);
+  const { path, was } = item;
   if (was.startsWith('link ')) return command('kw_link_back', path, was.slice('link '.length));
   const [, mode = '', owner = ''] = was.split(' ');
   return command('kw_copy_back', path, backupOf(item), mode, owner);
@@ -142,9 +141,12 @@ export const givenBackKind: Kind<GivenBackAction> = {
     return fact.value.items.every((item) => !wanted.has(item.path) || isAsBefore(item)) ? 'done' : 'absent';
   },
   script: ({ items }) => {
-    const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] => inOrder(items).flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
+    const made = inOrder(items).filter((item) => formOf(item) === 'file' && !item.existed);
+    const others = inOrder(items).filter((item) => !made.includes(item));
+    const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] => others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
     const shell = [
-      ...[FUNCTIONS, asPlanned(items), ...shellsOf('unit', 'file')],
+      ...[FUNCTIONS, asPlanned(items), ...shellsOf('unit')],
+      ...[asPlanned(made), command('rm', '-f', '--', ...made.map(({ path }) => path)), ...shellsOf('file')],
       // Both mostly wait, for the disk and for systemd.
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
       ...shellsOf('directory', 'setting'),

@@ -1,5 +1,5 @@
 import { ledgerKey } from '../../facts/keys.ts';
-import { holdsContainers } from '../../facts/ledger/ledger-facts.ts';
+import { holdsContainers, losesRuntime } from '../../facts/ledger/ledger-facts.ts';
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { CONTAINERS_SHELL, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
@@ -57,6 +57,16 @@ function noMoreOf(others: readonly string[]): string {
   return `for one in $(kw_others); do case ${quote(` ${others.join(' ')} `)} in *" $one "*) ;; *) ${come} ;; esac; done`;
 }
 
+/**
+ * Through the runtime, the network plugin gets the addresses of pods back, and the runtime forgets them. Neither is needed if all pods use the host's network and the runtime's
+ * directories are removed.
+ */
+function removePods(givenBack: readonly LedgerItem[]): string {
+  const isNeeded = losesRuntime(givenBack) ? '[ -n "$networks" ] && ' : '';
+  const remove = `timeout ${PODS_SECONDS} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'`;
+  return `if ${isNeeded}[ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then ${remove}; fi`;
+}
+
 /** Pattern for the namespaces of these containers. */
 const namespacesOf = (others: readonly string[]): string => [...new Set(others.map((one) => one.split('/')[0] ?? ''))].map((name) => name.replaceAll('.', '\\.')).join('|');
 
@@ -83,12 +93,12 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       // A unit may already be gone, if this run continues one that died.
       `stop() { systemctl stop "$1" 2>/dev/null || ! systemctl is-active -q "$1"; }`,
       command('stop', first),
-      `if [ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then timeout ${PODS_SECONDS} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'; fi`,
+      removePods(givenBack),
       ...later.map((unit) => command('stop', unit)),
       // Containers keep running when containerd or the kubelet stops.
       `left() { ${command('kw_shims', namespacesOf(others))}; kw_contained; ${command('kw_inits', ...others)}; }`,
       `ended() { for p in $(left); do kill -9 "$p" 2>/dev/null; done; [ -z "$(left)" ]; }`,
-      `kw_until ${ENDED_SECONDS} 'every container has ended' ended`,
+      `kw_pause=0.05 kw_until ${ENDED_SECONDS} 'every container has ended' ended`,
       `systemctl stop kubepods.slice 2>/dev/null || :`,
       `for below in ${command(...MOUNTED_BELOW)}; do kw_unmount "$below"; done`,
       `for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || { umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done`,

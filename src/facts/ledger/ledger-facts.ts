@@ -94,6 +94,11 @@ export function holdsContainers({ what, path }: Pick<LedgerItem, 'what' | 'path'
   return what === 'tree' && RUNTIME_TREES.includes(path);
 }
 
+/** Whether these items include all directories of the container runtime. */
+export function losesRuntime(items: readonly Pick<LedgerItem, 'what' | 'path'>[]): boolean {
+  return RUNTIME_TREES.every((tree) => items.some((item) => item.path === tree && holdsContainers(item)));
+}
+
 const RUNTIME_TREES = ['/run/containerd', '/var/lib/containerd'];
 
 /** The record of a tree has its number of entries, its mode and its owner. If the tree contained only empty directories, they follow, each as `MODE,OWNER,PATH`. */
