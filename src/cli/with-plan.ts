@@ -47,6 +47,8 @@ export async function withPlan(
   use: (planned: Planned) => Promise<void>,
 ): Promise<void> {
   await withFleet(context, { file, sudo, onlyLooks: !collect, secrets: true, judgesFile: true, edits }, async ({ loaded, fleet, reach }) => {
+    // The logins run while the planners load. With `changed`, some machines may need none.
+    if (changed === undefined) await Promise.all([...fleet.values()].flatMap((host) => host.connectAhead?.(context.interruption.signal) ?? []));
     const plan = planWith ?? (await context.verbs.plan()).planCluster;
     const onProgress = (line: string): void => say(context.terminal, line);
     const always: PlanContext = {
