@@ -14,10 +14,21 @@ export interface ConnectionsForgottenAction {
 
 const forget = (address: string): string => command('conntrack', '-D', '-p', 'tcp', '--dst-nat', '--reply-src', address, '--reply-port-src', String(API_SERVER_PORT));
 
+const MOST_PASSES = 20;
+
+/** conntrack also ends with 1 if it finds no entry. If an entry expires before its turn, conntrack ends early and leaves the others (projectcalico/felix#1006). */
+const forgetAll = (address: string): string => `passes=1
+until said=$(${forget(address)} 2>&1 > /dev/null); do
+  case $said in
+    *' 0 flow entries '*) break ;;
+    *"such conntrack doesn't exist"*) [ "$passes" = ${MOST_PASSES} ] || { passes=$((passes + 1)); continue; } ;;
+  esac
+  printf '%s\\n' "$said"; exit 1
+done`;
+
 export const connectionsForgottenKind: MeansKind<ConnectionsForgottenAction> = {
   words: ({ node }) => `forget connections to the API server of ${node}`,
   details: ({ address }) => ({ command: forget(address) }),
   probes: () => [],
-  // conntrack also ends with 1 if it finds no entry.
-  script: ({ address }) => ({ shell: `${forget(address)} > /dev/null || [ "$?" = 1 ]`, inputs: [] }),
+  script: ({ address }) => ({ shell: forgetAll(address), inputs: [] }),
 };

@@ -35,9 +35,8 @@ export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
       shell: [
         `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/addresses.json"`,
         // Does not use `kubectl apply`, which would keep entries that somebody has added.
-        `found=$(${kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name')})`,
-        `if [ -n "$found" ]; then verb=replace; else verb=create; fi`,
-        `${kubectl()} "$verb" --validate=false -f "$KW_IN/addresses.json"`,
+        `write() { ${kubectl()} "$1" --validate=false -f "$KW_IN/addresses.json"; }`,
+        `said=$(write replace 2>&1) || case $said in *'(NotFound)'*) write create ;; *) printf '%s\\n' "$said"; exit 1 ;; esac`,
         // The approver looks rarely at requests that stay pending, and often after a start.
         command('systemctl', 'try-restart', approver),
       ].join('\n'),

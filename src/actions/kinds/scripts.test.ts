@@ -68,6 +68,41 @@ describe('the removal of a member', () => {
   });
 });
 
+describe('the list of the addresses of kubelets', () => {
+  const action: Planned<Action> = means({ kind: 'kubelet-addresses', addresses: { 'w-1': '10.0.0.21' }, approver: 'approver.service' });
+
+  it.each([
+    ['is replaced', ':', ['replace'], 0],
+    ['is created if there is none', `echo 'Error from server (NotFound): configmaps "x" not found' >&2; exit 1`, ['replace', 'create'], 0],
+    ['is not created after another error', `echo 'Error from server (Forbidden)' >&2; exit 1`, ['replace'], 1],
+  ])('%s', (_what, replace, verbs, exitCode) => {
+    root.standIn('systemctl');
+    root.standIn('kubectl', `case "$*" in *' replace '*) ${replace};; esac`);
+    const run = root.run([action]);
+    expect([root.calls().flatMap((call) => / (replace|create) /.exec(call)?.[1] ?? []), run.exitCode]).toEqual([verbs, exitCode]);
+    expect(run.output.includes('Error from server (Forbidden)')).toBe(exitCode === 1);
+  });
+});
+
+describe('connections to a control plane that has left', () => {
+  const action: Planned<Action> = means({ kind: 'connections-forgotten', node: 'cp-1', address: '10.0.0.11' });
+  const fails = (words: string): string => `echo "conntrack v1.4.7 (conntrack-tools): ${words}" >&2; exit 1`;
+  const VANISHED = fails("Operation failed: such conntrack doesn't exist");
+
+  it.each([
+    ['are deleted', ':', ':', 1, 0],
+    ['may be none', fails('0 flow entries have been deleted.'), ':', 1, 0],
+    ['are all deleted if one expires meanwhile, which ends conntrack early', VANISHED, ':', 2, 0],
+    ['are not deleted forever', VANISHED, VANISHED, 20, 1],
+    ['stay if conntrack fails, and so does the step', fails('Operation failed: invalid parameters'), ':', 1, 1],
+  ])('%s', (_what, first, later, calls, exitCode) => {
+    root.standIn('conntrack', `if [ -e ${root.at('again')} ]; then ${later}; else : > ${root.at('again')}; ${first}; fi`);
+    const run = root.run([action]);
+    expect([root.calls().length, run.exitCode]).toEqual([calls, exitCode]);
+    expect(run.output.join('').includes('Operation failed')).toBe(exitCode === 1);
+  });
+});
+
 describe('the end of tokens', () => {
   const action: Planned<Action> = means({ kind: 'tokens-revoked' });
   const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -57,7 +57,7 @@ export const tokenCreateKind: MeansKind<TokenCreateAction> = {
 const REVOKE = [
   `tokens=$(${kubectl('-n', 'kube-system', 'get', 'secrets', '--field-selector', 'type=bootstrap.kubernetes.io/token', '-o', 'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}')})`,
   `printf '%s\\n' "$tokens" | while read -r name description; do`,
-  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name"; fi`,
+  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name" --wait=false; fi`,
   'done',
 ].join('\n');
 
