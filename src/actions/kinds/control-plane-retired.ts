@@ -40,8 +40,8 @@ const END_WITHOUT_KUBELET = `systemctl stop kubelet.service
 for pid in ${PROGRAMS.map((program) => `$(kw_pids ${program})`).join(' ')}; do kill "$pid" 2> /dev/null || :; done`;
 
 export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
-  words: ({ node }) => `hand over the leadership of etcd, and stop the API server of ${node}`,
-  details: () => ({ restarts: 'the API server, controller manager and scheduler, which stop for good' }),
+  words: ({ node }) => `hand over the leadership of etcd, and stop the API server, controller manager and scheduler of ${node}`,
+  details: () => ({}),
   probes: () => SERVED.map((path) => ({ probe: 'file', path, text: false }) as const),
   progress: (_action, reading) => {
     const fact = reading.read(fileKey(API_SERVER));

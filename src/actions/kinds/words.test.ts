@@ -180,7 +180,7 @@ it('says each action in words', () => {
     write /etc/kubernetes/manifests/kube-scheduler.yaml; the kubelet starts kube-scheduler with it
     change ClusterConfiguration of ConfigMap kube-system/kubeadm-config; the old value is kept as kubeadm-config-before-0123456789
     mark cp-2 as a control plane
-    hand over the leadership of etcd, and stop the API server of cp-2
+    hand over the leadership of etcd, and stop the API server, controller manager and scheduler of cp-2
     forget connections to the API server of cp-2
     wait until the service kubernetes no longer contains cp-2
     make the etcd member of cp-1 the only one, without cp-2, cp-3, and keep a copy of its data in /var/lib/kubewright/kept/etcd-3-42
@@ -282,7 +282,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     config-map-entry | kube-system/kubeadm-config: ClusterConfiguration ConfigMap of all nodes
     control-plane-marked | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node cp-2 --overwrite node-role.kubernetes.io/control-plane= node.kubernetes.io/exclude-from-external-load-balancers=
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node cp-2 --overwrite node-role.kubernetes.io/control-plane:NoSchedule
-    control-plane-retired | restarts the API server, controller manager and scheduler, which stop for good
+    control-plane-retired
     connections-forgotten | conntrack -D -p tcp --dst-nat --reply-src 10.0.0.12 --reply-port-src 6443
     endpoint-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get -n default endpointslices -l kubernetes.io/service-name=kubernetes -o 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'
     etcd-alone | cp -a /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-42
