@@ -213,6 +213,7 @@ describe('a wrong command line', () => {
     ['aply', 'unknown command kubewright aply', 'did you mean `apply`? see kubewright --help'],
     ['lab upp', 'unknown command kubewright lab upp', 'did you mean `up`? see kubewright lab --help'],
     ['remove w-1', 'unknown command kubewright remove', 'did you mean node remove? see kubewright --help'],
+    ['node rm w-2', 'unknown command kubewright node rm', 'did you mean remove? see kubewright node --help'],
     ['node rename w-2 db-1', 'unknown command kubewright node rename', 'change the name of the node in the cluster file, then run kubewright plan'],
     ['upgrade', 'unknown command kubewright upgrade', 'raise spec.kubernetes.version in the cluster file, then run kubewright plan'],
     ['ps', 'unknown command kubewright ps', 'see kubewright --help'],

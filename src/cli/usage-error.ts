@@ -28,6 +28,9 @@ export function usageError(error: unknown, command: string): AppError {
 /** People try these without `node`. The names of other commands are similar to some of them. */
 const OF_NODE = new Set(['add', 'move', 'remove', 'replace']);
 
+/** What other tools call `node remove`. */
+const REMOVES = new Set(['delete', 'rm']);
+
 /** Changes that have no command. */
 const BY_EDIT = new Map([
   ['rename', 'change the name of the node'],
@@ -38,6 +41,7 @@ const BY_EDIT = new Map([
 export function unknownCommand(input: string, corrections: readonly string[], command: string): AppError {
   const edit = BY_EDIT.get(input);
   if (edit !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `${edit} in the cluster file, then run kubewright plan` });
+  if (REMOVES.has(input) && command.endsWith(' node')) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `did you mean remove? see ${command} --help` });
   const isOfNode = OF_NODE.has(input) && !command.includes(' ');
   return new AppError('usage', `unknown command ${command} ${input}`, { hint: hintOf(input, isOfNode ? [`node ${input}`] : corrections, command) });
 }

@@ -3,6 +3,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
+import { suggest } from '../../spec/suggest.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from '../preflight.ts';
 import { UNSTARTED_MEMBER } from './member-consents.ts';
@@ -21,12 +22,16 @@ export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given 
   const allowed = given.filter((consent) => !isOfMembership(consent) && consent.code !== UNSTARTED_MEMBER);
   const codes = checkCodes();
   const unknownCode = allowed.find(({ code }) => !codes.includes(code));
-  if (unknownCode !== undefined)
-    throw new AppError('usage', `no check has the code ${JSON.stringify(unknownCode.code)}`, {
-      hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${[...MEMBERSHIP_CODES, UNSTARTED_MEMBER].join(', ')}`,
-      details: [...codes],
-    });
+  if (unknownCode !== undefined) throw unknownCodeError(unknownCode, codes);
   checkConsentedNodes(cluster, allowed);
+}
+
+function unknownCodeError(consent: Consent, codes: readonly string[]): AppError {
+  const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
+  const meant = suggest(consent.code, [...codes, ...ofNodes]);
+  const message = `no check has the code ${JSON.stringify(consent.code)}`;
+  if (meant !== undefined) return new AppError('usage', message, { hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?` });
+  return new AppError('usage', message, { hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`, details: [...codes] });
 }
 
 /** Warnings about what the next version removes. */

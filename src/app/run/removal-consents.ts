@@ -1,6 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { DepartureConsent, Removal } from '../../planners/changes/departures.ts';
 import type { Consent, Consents } from '../preflight.ts';
+import { wordsOfConsent } from './consent-words.ts';
 
 /** Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them. `--dead NODE` needs no `--allow`. */
 export const MEMBERSHIP_CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];
@@ -19,6 +20,14 @@ export function removalFlags(removals: readonly Removal[]): readonly string[] {
   return removals.filter(({ consent }) => consent !== 'dead').map(flagOf);
 }
 
+function whyUnused(given: Consent, removals: readonly Removal[]): string | undefined {
+  const flag = `--allow ${wordsOfConsent(given)}`;
+  if (given.node === undefined) return `${flag} has no effect without the name of a node`;
+  const own = removals.filter(({ node }) => node === given.node);
+  if (own.some(({ consent }) => consent === given.code || consent === 'dead')) return undefined;
+  return `${flag} has no effect, because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`;
+}
+
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
 export function checkRemovalConsents(removals: readonly Removal[], { consents, onProgress }: { readonly consents?: Consents; readonly onProgress: (line: string) => void }): void {
   const isAllowed = (removal: Removal) => removal.consent === 'dead' || consents?.allowed.some(({ code, node }) => code === removal.consent && node === removal.node) === true;
@@ -28,7 +37,10 @@ export function checkRemovalConsents(removals: readonly Removal[], { consents, o
   if (consents === undefined || missing.length === 0) return;
   const names = missing.map(({ node }) => node).join(', ');
   throw new AppError('refused', `apply would remove ${names} from the cluster; nothing was changed`, {
-    details: missing.map(({ node, role, what }) => `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes, and kubewright restores its machine`),
+    details: [
+      ...missing.map(({ node, role, what }) => `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes, and kubewright restores its machine`),
+      ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
+    ],
     hint: `to continue, add ${missing.map(flagOf).join(' ')}. To keep the node, undo the change in the cluster file`,
   });
 }
