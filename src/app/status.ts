@@ -95,8 +95,9 @@ function apiServersOf(seen: StatusView | undefined, { nodes }: ExpectedCluster):
 
 function membersOf(seen: StatusView | undefined): StatusJson['etcd'] {
   if (seen?.etcdMembers.state !== 'known') return [];
-  return seen.etcdMembers.value.map(({ id, name, isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
+  return seen.etcdMembers.value.map(({ id, name, peerURLs: [peerURL], isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
     ...{ id, name, leader: isLeader, learner: isLearner, healthy: isHealthy, alarms },
+    ...(name === '' && peerURL !== undefined && { address: new URL(peerURL).hostname }),
     ...(database !== undefined && { database }),
   }));
 }

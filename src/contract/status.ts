@@ -42,6 +42,7 @@ const node = z.strictObject({
 const member = z.strictObject({
   id: z.string(),
   name: z.string(),
+  address: z.string().optional().describe('only for a member that has not started, and therefore has no name'),
   leader: z.boolean(),
   learner: z.boolean(),
   healthy: z.boolean(),

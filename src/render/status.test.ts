@@ -22,12 +22,14 @@ it('shows how full and how fragmented etcd is, and what to do about an alarm', (
     { ...member, id: 'a0', name: 'cp-1', leader: true, database: { sizeBytes: 2000 * MB, usedBytes: 500 * MB, quotaBytes: 2000 * MB }, alarms: ['NOSPACE'] },
     { ...member, id: 'a1', name: 'cp-2', leader: false, database: { sizeBytes: 20 * MB, usedBytes: 20 * MB } },
     { ...member, id: 'a2', name: 'cp-3', leader: false, healthy: false },
+    { ...member, id: 'a3', name: '', address: '10.0.0.14', leader: false, learner: true, healthy: false },
   ];
   expect(linesOf({ ...plain, etcd }, 'ETCD MEMBER')).toMatchInlineSnapshot(`
-    "ETCD MEMBER  ID  ROLE      HEALTHY  DATABASE                       FRAGMENTED
-    cp-1         a0  leader    yes      2000.0 MB of 2000.0 MB (100%)  75%
-    cp-2         a1  follower  yes      20.0 MB                        0%
-    cp-3         a2  follower  NO
+    "ETCD MEMBER              ID  ROLE      HEALTHY  DATABASE                       FRAGMENTED
+    cp-1                     a0  leader    yes      2000.0 MB of 2000.0 MB (100%)  75%
+    cp-2                     a1  follower  yes      20.0 MB                        0%
+    cp-3                     a2  follower  NO
+    10.0.0.14 (not started)  a3  learner   NO
     alarm NOSPACE of cp-1: etcd accepts no changes, because its database has reached its quota. Next: kubewright etcd defrag
     "
   `);

@@ -83,8 +83,8 @@ function versionsTable(nodes: readonly StatusNodeJson[], paint: Paint): string {
 
 function etcdTable({ etcd }: StatusJson, paint: Paint): string {
   if (etcd.length === 0) return '';
-  const rows = etcd.map(({ name, id, leader, learner, healthy, database }) => [
-    name === '' ? '(not started)' : name,
+  const rows = etcd.map(({ name, address, id, leader, learner, healthy, database }) => [
+    name === '' ? `${address ?? ''} (not started)`.trim() : name,
     id,
     leader ? 'leader' : learner ? 'learner' : 'follower',
     healthy ? 'yes' : 'NO',

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { planWithArtifacts } from '../app/plan-cluster.ts';
 import type { Consent } from '../app/preflight.ts';
+import { clusterStatus } from '../app/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { NodeEntry } from '../planners/testing/any-cluster.ts';
@@ -49,6 +50,12 @@ describe.each([false, true])('a member that never started (Node object: %s)', (h
     expect(await goOn(world, loaded)).toEqual([]);
     expect(world.cluster?.members.map(({ name }) => name)).toEqual(['cp-1', 'cp-2', 'cp-3', loaded.cluster.nodes.find(({ name }) => /cp-[45]/.test(name))?.name]);
   });
+});
+
+it('status shows a member that never started by its address', async () => {
+  const world = afterDeath(three);
+  const status = await world.clock.drive(clusterStatus({ cluster: three, fleet: new SimOperator(world).fleet, signal: new AbortController().signal }));
+  expect(status.etcd.map(({ name, address }) => address ?? name)).toEqual(['cp-1', 'cp-2', 'cp-3', '10.0.0.14']);
 });
 
 describe('a member that never started, at an address that is not in the file', () => {
