@@ -134,7 +134,8 @@ interface OneUpstream {
 function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, address }: OneUpstream): void {
   const lane = laneId(node.name);
   const upstream = apiUpstream({ name: survivor, address, port: API_SERVER_PORT });
-  const files = apiProxyFiles({ role: node.role, endpoint: wide.endpoint, upstreams: membership(upstream === undefined ? [] : [upstream], ({ name }) => name) });
+  const upstreams = membership(upstream === undefined ? [] : [upstream], ({ name }) => name);
+  const files = apiProxyFiles({ role: node.role, endpoint: wide.endpoint, upstreams, knowsConditions: true });
   const written = files.map((file) => ({ file, now: board.read(lane, fileKey(file.path)) }));
   if (upstream === undefined || !written.every(({ now }) => now?.type === 'file')) return board.skip(upstreamStep(node.name));
   board.add({
