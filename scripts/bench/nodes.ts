@@ -8,7 +8,7 @@ import { runProgram } from '../../src/process/run-program.ts';
 import { READY_STEP } from '../../src/planners/addons/plan-addons.ts';
 import { round1 } from './run-timed.ts';
 import { QUICK_END, ROUNDS } from './lab-work.ts';
-import { awaitIdleHost } from './host-load.ts';
+import { awaitIdleHost, watchStolen } from './host-load.ts';
 
 const LAB = 'kwchanges';
 const SUBNET = '10.88.238.0/24';
@@ -18,6 +18,7 @@ const CONTROL_PLANE = 'cp-1';
 
 interface Applied {
   readonly seconds: number;
+  readonly stolenPercent: number;
   /** Duration of a step. */
   readonly stepSeconds: (step: string) => number;
 }
@@ -40,9 +41,9 @@ export async function measureNodes(): Promise<object> {
   const file = join(directory, 'cluster.yaml');
   const apply = async (...words: readonly string[]): Promise<Applied> => {
     await awaitIdleHost();
-    const began = performance.now();
+    const [began, stolen] = [performance.now(), watchStolen()];
     const { stdout } = await runProgram(TOOL, ['apply', '-f', file, '--yes', '--no-verify', '-o', 'json', ...words]);
-    return { seconds: round1((performance.now() - began) / 1000), stepSeconds: stepSecondsIn(stdout) };
+    return { seconds: round1((performance.now() - began) / 1000), stolenPercent: stolen(), stepSeconds: stepSecondsIn(stdout) };
   };
   try {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
@@ -57,15 +58,15 @@ export async function measureNodes(): Promise<object> {
     const rounds: object[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
       await without();
-      const { seconds: addWorkerSeconds } = await apply();
+      const { seconds: addWorkerSeconds, stolenPercent: addWorker } = await apply();
       await without(CONTROL_PLANE);
-      const { seconds: removeControlPlaneSeconds, stepSeconds } = await apply('--allow', `remove=${CONTROL_PLANE}`);
+      const { seconds: removeControlPlaneSeconds, stolenPercent: removeControlPlane, stepSeconds } = await apply('--allow', `remove=${CONTROL_PLANE}`);
       await without();
       const { seconds: addControlPlaneSeconds } = await apply();
       await without(WORKER);
       const { seconds: removeWorkerSeconds } = await apply('--allow', `remove=${WORKER}`);
       const drain = { drainSeconds: stepSeconds(`${CONTROL_PLANE}/drain`), movedPodsSeconds: stepSeconds(READY_STEP) };
-      rounds.push({ addWorkerSeconds, removeControlPlaneSeconds, ...drain, addControlPlaneSeconds, removeWorkerSeconds });
+      rounds.push({ addWorkerSeconds, removeControlPlaneSeconds, ...drain, addControlPlaneSeconds, removeWorkerSeconds, stolenPercent: { addWorker, removeControlPlane } });
       console.log(`round ${round + 1}: ${JSON.stringify(rounds.at(-1))}`);
     }
     return { rounds };

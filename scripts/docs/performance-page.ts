@@ -27,6 +27,7 @@ const nodeFigures = z.object({
       movedPodsSeconds: z.number(),
       addControlPlaneSeconds: z.number(),
       removeWorkerSeconds: z.number(),
+      stolenPercent: z.object({ addWorker: z.number(), removeControlPlane: z.number() }).optional(),
     }),
   ),
 });
@@ -134,11 +135,13 @@ function nodesText({ rounds }: z.infer<typeof nodeFigures>): readonly [string, .
     String(index + 1),
     ...[each.addWorkerSeconds, each.removeWorkerSeconds, each.addControlPlaneSeconds, each.removeControlPlaneSeconds, each.drainSeconds, each.movedPodsSeconds].map(seconds),
     seconds(each.removeControlPlaneSeconds - each.drainSeconds - each.movedPodsSeconds),
+    each.stolenPercent === undefined ? '' : `${each.stolenPercent.addWorker} %, ${each.stolenPercent.removeControlPlane} %`,
   ]);
   return [
     'Nodes that join and leave',
     'One `apply --no-verify` for each change of a cluster with three control planes. Each waits up to 30 seconds for an idle host first. The API servers have `shutdown-send-retry-after=true` and `shutdown-delay-duration=5s`. A removal includes the drain and, at its end, the wait until the moved pods are ready on other nodes.',
-    markdownTable(['round', 'add a worker', 'remove it', 'add a control plane', 'remove it', 'of it drain', 'of it wait for moved pods', 'the rest'], rows),
+    markdownTable(['round', 'add a worker', 'remove it', 'add a control plane', 'remove it', 'of it drain', 'of it wait for moved pods', 'the rest', 'stolen'], rows),
+    'All lab machines share the processors of the host, and both changes keep them busy. "Stolen" is the share of processor time that the hypervisor gave to other machines while the worker joined, and while the control plane left.',
   ];
 }
 
