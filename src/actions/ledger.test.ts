@@ -220,6 +220,13 @@ describe('the ledger', () => {
     expect(root.ledgerFacts()).toEqual(NO_LEDGER);
   });
 
+  it('has the state of every file, even if they cannot be read together', () => {
+    const path = root.at('etc', 'a');
+    root.run([write(path)], values);
+    root.standIn('awk', 'exit 2');
+    expect(itemAt(root.ledgerFacts(), path)).toMatchObject({ now: `file 600 ${OWNER}`, digest: sha256(OURS) });
+  });
+
   it('has every directory that was made', () => {
     root.run([write(root.at('etc', 'new', 'deep', 'file'))], values);
     expect(root.wholeLedger().flatMap(({ path, what }) => (what === 'directory' ? [path] : []))).toEqual([root.at('etc'), root.at('etc', 'new'), root.at('etc', 'new', 'deep')]);

@@ -90,19 +90,24 @@ describe('a node that is stopped', () => {
   const BOTH_TREES = [RUNTIME_TREE, { ...RUNTIME_TREE, path: '/var/lib/containerd' }];
 
   it.each([
-    ['a pod has a network of its own', ['cni-a'], BOTH_TREES, 1],
-    ['the data of the runtime stays', [], [RUNTIME_TREE], 1],
-    ['all pods use the network of the host, and the runtime goes', [], BOTH_TREES, 0],
-  ])('needs the runtime to remove pods only for a reason: %s', (_case, networks, items, removals) => {
+    ['a pod has a network of its own', ['cni-a'], BOTH_TREES, 'kubepods.slice', 1],
+    ['the data of the runtime stays', [], [RUNTIME_TREE], 'kubepods.slice', 1],
+    ['the pods are below another control group', [], BOTH_TREES, 'own.slice/own-kubepods.slice', 1],
+    ['none of that', [], BOTH_TREES, 'kubepods.slice', 0],
+    ['none of that, with cgroup v1', [], BOTH_TREES, 'systemd/kubepods.slice', 0],
+  ])('needs the runtime to remove pods only for a reason: %s', (_case, networks, items, group, removals) => {
     for (const name of networks) put(`run/netns/${name}`, '');
     put(`${TASKS_DIR}/k8s.io/x/config.json`, networks.map(sandbox).join(''));
+    put(`${TASKS_DIR}/k8s.io/x/init.pid`, '21');
+    put(`${TASKS_DIR}/k8s.io/ended/init.pid`, '22');
+    put('proc/21/cgroup', '');
+    put(`sys/fs/cgroup/${group}/cgroup.procs`, '21\n');
     using _answers = { [Symbol.dispose]: listenOn(root.at(RUNTIME_SOCKET)) };
-    root.standIn('crictl');
+    root.standIn('crictl', `[ "$3" != rmp ] || end-process 21`);
     root.lacks('ctr');
-    startAs(11, SHIM, OWN);
     expect(stop({ items }).exitCode).toBe(0);
     expect(callsOf('crictl').filter((call) => call.includes(' rmp '))).toHaveLength(removals);
-    expect(callsOf('end-process')).toEqual(['end-process 11']);
+    expect(callsOf('end-process')).toEqual(['end-process 21']);
   });
 
   it('ends its containers, and none of a cluster inside of a container or a lab', () => {

@@ -48,7 +48,7 @@ export const RUNTIME_SOCKET = '/run/containerd/containerd.sock';
 /**
  * - `kw_shims [NAMESPACES]`: shims of containerd that watch containers of Kubernetes, and of the namespaces in this pattern. It leaves out other pid namespaces: those belong to
  *   clusters in a container or a lab on this machine.
- * - `kw_contained`: processes of pods. The kubelet has its pods at the root of the control groups. A kubelet in a container has them below that container's group.
+ * - `kw_contained`: processes of pods. The kubelet has its pods at the root of the control groups, or with v1 of each hierarchy. A kubelet in a container has them below that container's group.
  * - `kw_others`: containers in other namespaces of this containerd, as `NAMESPACE/ID`. Directories show the running ones. containerd lists the others, if it answers.
  * - `kw_inits NAMESPACE/ID...`: the first process of each. The control group shows whether the process number was reused.
  */
@@ -61,7 +61,7 @@ kw_shims() {
   done
   :
 }
-kw_contained() { find /sys/fs/cgroup/kubepods* -name cgroup.procs -exec cat {} + 2>/dev/null || :; }
+kw_contained() { find /sys/fs/cgroup/kubepods* /sys/fs/cgroup/systemd/kubepods* -name cgroup.procs -exec cat {} + 2>/dev/null || :; }
 kw_others() {
   {
     for task in ${TASKS_DIR}/*/*; do [ ! -d "$task" ] || printf '%s\\n' "\${task#${TASKS_DIR}/}"; done

@@ -57,14 +57,24 @@ function noMoreOf(others: readonly string[]): string {
   return `for one in $(kw_others); do case ${quote(` ${others.join(' ')} `)} in *" $one "*) ;; *) ${come} ;; esac; done`;
 }
 
+/** `kw_is_contained`: whether `kw_contained` finds all containers of Kubernetes. With `cgroupRoot`, the kubelet puts them elsewhere. */
+const IS_CONTAINED = `
+kw_is_contained() {
+  inside=" $(kw_contained | tr '\\n' ' ')"
+  for task in ${TASKS_DIR}/k8s.io/*/init.pid; do
+    pid=; read -r pid 2>/dev/null < "$task" || :
+    [ -z "$pid" ] || [ ! -e "/proc/$pid/cgroup" ] || case $inside in *" $pid "*) ;; *) return 1 ;; esac
+  done
+}`.trim();
+
 /**
  * Through the runtime, the network plugin gets the addresses of pods back, and the runtime forgets them. Neither is needed if all pods use the host's network and the runtime's
- * directories are removed.
+ * directories are removed. The script then ends the processes itself, if it finds all of them.
  */
 function removePods(givenBack: readonly LedgerItem[]): string {
-  const isNeeded = losesRuntime(givenBack) ? '[ -n "$networks" ] && ' : '';
+  const isNeeded = losesRuntime(givenBack) ? '{ [ -n "$networks" ] || ! kw_is_contained; } && ' : '';
   const remove = `timeout ${PODS_SECONDS} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'`;
-  return `if ${isNeeded}[ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then ${remove}; fi`;
+  return `${IS_CONTAINED}\nif ${isNeeded}[ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then ${remove}; fi`;
 }
 
 /** Pattern for the namespaces of these containers. */

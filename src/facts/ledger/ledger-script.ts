@@ -4,7 +4,7 @@ import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
 /** Prints `WHAT|PATH` of each line in the form of `kw_line`. Lines of early versions do not contain the earlier state. */
 const FIELDS = `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z]+)","sha256":"[0-9a-f]*",.*\\}$/\\2|\\1/p' ${LEDGER} | sed 's/\\\\\\(.\\)/\\1/g' | sort -u`;
 
-/** `kw_files` prints the same as `kw_file` for many paths, with a few processes for all of them. */
+/** `kw_all` prints the same as `kw_each`, with a few processes for all paths. If it misses one, `kw_files` does not use its answer, because `reset` would leave that path out. */
 const NOW = `
 kw_file() {
   if [ -L "$1" ]; then printf 'link %s|' "$(readlink "$1")"
@@ -13,17 +13,20 @@ kw_file() {
   else printf 'absent|'
   fi
 }
-kw_files() {
-  set --
-  while IFS='|' read -r _what path; do
-    if [ -L "$path" ] || [ -f "$path" ]; then set -- "$@" "$path"; else printf '%s\\t' "$path"; kw_file "$path"; echo; fi
-  done
-  [ "$#" -gt 0 ] || return 0
+kw_each() { for path; do printf '%s\\t' "$path"; kw_file "$path"; echo; done; }
+kw_all() {
   find "$@" -maxdepth 0 -type l -printf '%p\\tlink %l|\\n'
   {
     find "$@" -maxdepth 0 -type f -exec sha256sum -z {} + | tr '\\0' '\\n'
     find "$@" -maxdepth 0 -type f -exec stat --printf '%n\\tfile %a %U:%G|\\n' {} +
   } | awk -F'\\t' 'NF == 1 { digest[substr($0, 67)] = substr($0, 1, 64); next } { print $0 digest[$1] }'
+}
+kw_files() {
+  set --
+  while IFS='|' read -r _what path; do if [ -L "$path" ] || [ -f "$path" ]; then set -- "$@" "$path"; else kw_each "$path"; fi; done
+  [ "$#" -gt 0 ] || return 0
+  all=$(kw_all "$@")
+  if [ "$(printf %s "$all" | grep -ac '|')" = "$#" ]; then printf '%s\\n' "$all"; else kw_each "$@"; fi
 }
 kw_tree() {
   if [ -d "$1" ]; then printf '%s %s|' "$(find "$1/" -mindepth 1 | wc -l)" "$(stat -Lc '%a %U:%G' "$1")"; else printf 'absent|'; fi
@@ -56,11 +59,11 @@ ${NOW}
 places=$(${FIELDS})
 kw_places() { printf %s "$places" | grep "$1" '^(file|program)[|]/'; }
 kw_states() { while IFS='|' read -r what path; do printf '%s\\t' "$path"; kw_now "$what" "$path"; echo; done; }
-# The parts of a pipe run at the same time, and each prints the earlier ones after its own lines.
+# The parts of a pipe run at the same time, and the last line about a path counts.
 {
   printf '##containers %s\\n' "$(kw_shims | wc -w)"
   printf '##others %s\\n' "$(kw_others)"
   kw_places -aE | kw_files
-} | { kw_places -avE | kw_states; cat; }
+} | { states=$(kw_places -avE | kw_states); cat; printf '%s\\n' "$states"; }
 printf '##uploads %s\\n' "$uploads"
 }`;

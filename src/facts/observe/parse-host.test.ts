@@ -292,7 +292,7 @@ describe('the script', () => {
     });
   });
 
-  it.each(['no end of line', '\n\n', 'a\0b\n', '\0x', `a\0${at('other')}\0forged`])('reads the text %j as it is, and only as that of its own file', (text) => {
+  it.each(['no end of line', '\n\n', 'a\0b\n', '\0x', '\0', 'a\0\0', `a\0${at('other')}\0forged`])('reads the text %j as it is, and only as that of its own file', (text) => {
     writeFileSync(at('text'), text);
     writeFileSync(at('other'), 'own');
     expect(ask([file(at('text')), file(at('other'))]).files).toMatchObject({ [at('text')]: { text }, [at('other')]: { text: 'own' } });

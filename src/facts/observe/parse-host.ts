@@ -1,4 +1,5 @@
 import { known, unknown } from '../../plan/fact.ts';
+import { sha256 } from '../../util/sha256.ts';
 import type { FileFact, HostFacts, PlatformFacts, UnitFact } from '../host-facts.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { parsePreflight } from '../preflight/parse-preflight.ts';
@@ -120,8 +121,11 @@ function fileFact(stat: readonly string[] | undefined, link: readonly string[] |
   const [kind = '', size = '0', mode = '', owner = ''] = stat;
   if (kind === 'directory') return { type: 'directory', mode, owner };
   if (digest === undefined) return undefined;
-  return { type: 'file', sha256: digest, sizeBytes: Number(size), mode, owner, ...(text !== undefined && { text }) };
+  return { type: 'file', sha256: digest, sizeBytes: Number(size), mode, owner, ...(text !== undefined && { text: wholeText(text, digest) }) };
 }
+
+/** The answer does not show whether a text ends with NUL. Its digest does. */
+const wholeText = (text: string, digest: string): string => (sha256(`${text}\0`) === digest ? `${text}\0` : text);
 
 /** A link's target may contain `|`. The last field is the size of the file behind the link. It is empty if that file does not exist. */
 function linkFact(fields: readonly string[]): FileFact {
