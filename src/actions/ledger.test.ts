@@ -1,25 +1,15 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { userInfo } from 'node:os';
-import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { LedgerFacts, LedgerItem } from '../facts/ledger/ledger-facts.ts';
-import { NO_LEDGER, hasPreflight, isAsBefore, isChangedByOthers, wasFilled } from '../facts/ledger/ledger-facts.ts';
+import { NO_LEDGER, hasPreflight, isAsBefore, wasFilled } from '../facts/ledger/ledger-facts.ts';
 import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
-import type { Planned } from '../plan/plan.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { Action } from './action.ts';
-import { DRIFTED_EXIT } from './kind.ts';
+import { OURS, OWNER, giveBack, goal, itemAt, put, values, write } from './testing/ledger-steps.ts';
 import { FakeRoot } from './testing/run-compiled.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
-
-const OWNER = `${userInfo().username}:${execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim()}`;
-const goal = (action: Action): Planned<Action> => ({ role: 'goal', action });
-const OURS = 'ours\n';
-const values = { [sha256(OURS)]: OURS };
 
 let root: FakeRoot;
 beforeEach(() => {
@@ -27,19 +17,6 @@ beforeEach(() => {
   root.standIn('systemctl', '[ "$1" != is-enabled ] || echo enabled');
 });
 afterEach(() => root.remove());
-
-function put(path: string, text: string): string {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
-  return path;
-}
-
-const write = (path: string): Planned<Action> => {
-  const now = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
-  return goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [{ text: sha256(OURS) }], was: now === undefined ? { absent: true } : { sha256: sha256(now) } });
-};
-const giveBack = (items: readonly LedgerItem[]): Planned<Action> => goal({ kind: 'given-back', items });
-const itemAt = ({ items }: LedgerFacts, path: string): LedgerItem => items.find((item) => item.path === path)!;
 
 describe('the ground: what a machine was, with the first line of its ledger', () => {
   beforeEach(() => {
@@ -236,201 +213,5 @@ describe('the ledger', () => {
     const path = root.at(`a "b" c\\d`);
     root.run([write(path)], values);
     expect(root.ledgerFacts().items).toMatchObject([{ path, now: `file 600 ${OWNER}`, digest: sha256(OURS) }]);
-  });
-});
-
-describe('what is given back', () => {
-  const link: Planned<Action> = goal({ kind: 'program', path: '', version: '1', blob: { artifact: 'x', sha256: 'beef', sizeBytes: 4 } });
-
-  it('are bytes, modes and links as they were; what was made is gone; and nothing is left to give', () => {
-    const theirs = put(root.at('etc', 'theirs'), 'theirs');
-    chmodSync(theirs, 0o640);
-    const program = root.at('bin', 'kubectl');
-    mkdirSync(root.at('etc', 'dir'), { recursive: true });
-    symlinkSync('/opt/kubectl', program);
-    put(root.at('state', 'blobs', 'beef'), 'ELF!');
-    const made = root.at('etc', 'made', 'deep', 'file');
-    root.run([write(theirs), write(made), { ...link, action: { ...link.action, path: program } as Action }], values);
-    expect(readlinkSync(program)).toBe(root.at('store', 'beef', 'kubectl'));
-    const { items } = root.ledgerFacts();
-    const going = items.filter((item) => !isAsBefore(item) && !item.path.startsWith(root.at('store')));
-    expect(root.run([giveBack(going)])).toMatchObject({ exitCode: 0 });
-    expect([readFileSync(theirs, 'utf8'), statSync(theirs).mode & 0o777, readlinkSync(program), existsSync(root.at('etc', 'made'))]).toEqual([
-      'theirs',
-      0o640,
-      '/opt/kubectl',
-      false,
-    ]);
-    expect(root.ledgerFacts().items.filter((item) => !isAsBefore(item) && !item.path.startsWith(root.at('store')))).toEqual([]);
-  });
-
-  it.each<readonly [what: string, action: (items: readonly LedgerItem[]) => Planned<Action>]>([
-    ['given back', giveBack],
-    ['stopped', (items) => goal({ kind: 'node-stopped', units: ['kubelet.service'], items, others: [] })],
-  ])('is nothing where one file is something else than the plan saw: nothing is %s', (_what, action) => {
-    root.hidesProcesses();
-    const [first, last] = [root.at('etc', 'a'), root.at('etc', 'z')];
-    root.run([write(first), write(last)], values);
-    const { items } = root.ledgerFacts();
-    writeFileSync(last, 'somebody was here');
-    const run = root.run([action(items.filter(({ what }) => what === 'file'))]);
-    expect([run.exitCode, run.output]).toEqual([DRIFTED_EXIT, [expect.stringContaining(`${last}: expected`)]]);
-    expect([readFileSync(first, 'utf8'), readFileSync(last, 'utf8'), existsSync(root.at('calls'))]).toEqual([OURS, 'somebody was here', false]);
-  });
-
-  it('is nothing if a file changes while the units are disabled', () => {
-    const path = root.at('etc', 'a');
-    root.run([write(path)], values);
-    const unit: LedgerItem = { path: 'ours.service', what: 'unit', existed: true, backup: '', was: 'disabled inactive', written: [], now: 'enabled inactive', digest: '' };
-    const items = [unit, itemAt(root.ledgerFacts(), path)];
-    root.standIn('systemctl', `echo theirs > ${path}`);
-    expect(root.run([giveBack(items)]).exitCode).toBe(DRIFTED_EXIT);
-    expect(readFileSync(path, 'utf8')).toBe('theirs\n');
-  });
-
-  it('is nothing if a file has become a link to the same bytes', () => {
-    const path = root.at('etc', 'a');
-    root.run([write(path)], values);
-    const items = [itemAt(root.ledgerFacts(), path)];
-    rmSync(path);
-    symlinkSync(put(root.at('etc', 'b'), OURS), path);
-    expect(root.run([giveBack(items)]).exitCode).toBe(DRIFTED_EXIT);
-    expect(itemAt(root.ledgerFacts(), path)).toMatchObject({ now: `link ${root.at('etc', 'b')}`, digest: '' });
-  });
-
-  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])('is a file with the name %j, each with its own digest', (name) => {
-    const [odd, other] = [root.at('etc', name), root.at('etc', 'a')];
-    root.run([write(odd), write(other)], values);
-    writeFileSync(other, 'theirs');
-    const facts = root.ledgerFacts();
-    expect([itemAt(facts, odd), itemAt(facts, other)]).toMatchObject([OURS, 'theirs'].map((text) => ({ now: `file 600 ${OWNER}`, digest: sha256(text) })));
-    expect(root.run([giveBack([itemAt(facts, odd)])]).exitCode).toBe(0);
-    expect(readdirSync(root.at('etc'))).toEqual(['a']);
-  });
-
-  it('is a setting where the kernel has it, and nothing where its module is not loaded', () => {
-    const [there, gone] = [put(root.at('proc/sys/net/there'), '0'), put(root.at('proc/sys/net/bridge/gone'), '0')];
-    const set = (path: string) => goal({ kind: 'sysctl', name: path.slice(root.at('proc/sys/').length).replaceAll('/', '.'), value: '1' });
-    root.run([set(there), set(gone)]);
-    const { items } = root.ledgerFacts();
-    expect(items.map(({ was, now }) => [was, now])).toEqual([
-      ['0', '1'],
-      ['0', '1'],
-    ]);
-    rmSync(root.at('proc/sys/net/bridge'), { recursive: true });
-    expect(itemAt(root.ledgerFacts(), gone)).toMatchObject({ now: 'absent' });
-    expect(isAsBefore(itemAt(root.ledgerFacts(), gone))).toBe(true);
-    expect(root.run([giveBack(items.map((item) => ({ ...item, path: item.path.slice(root.path.length) })))]).exitCode).toBe(0);
-    expect([readFileSync(there, 'utf8').trim(), existsSync(gone)]).toEqual(['0', false]);
-  });
-
-  it('is no secret of others: no copy was kept, and that is said', () => {
-    const path = put(root.at('certs.d', 'hosts.toml'), 'old login');
-    chmodSync(path, 0o600);
-    const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
-    root.run([goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } })], { login: 'ours' });
-    const { items, stays } = decideWhatGoes(root.ledgerFacts());
-    expect(items.map((item) => item.path)).not.toContain(path);
-    expect(stays[0]).toContain(`changed without a copy: ${path} (`);
-  });
-
-  it('is a secret of ours as long as it is as it was written; one that others have changed is left and named, and nothing of it is told', () => {
-    const [kept, changed] = [root.at('certs.d', 'a.toml'), root.at('certs.d', 'b.toml')];
-    const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
-    const place = (path: string) => goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } });
-    root.run([place(kept), place(changed)], { login: 'OURS' });
-    writeFileSync(changed, 'THEIRS');
-    const { items, stays } = decideWhatGoes(root.ledgerFacts());
-    expect([items.flatMap(({ path, what }) => (what === 'secret' ? [path] : [])), stays[0]]).toEqual([
-      [kept],
-      `changed later by other software: ${changed} (kubewright leaves them as they are)`,
-    ]);
-    expect(JSON.stringify([root.read('state', 'ledger.jsonl'), items])).not.toMatch(new RegExp(`OURS|THEIRS|${sha256('OURS')}|${sha256('THEIRS')}`));
-    writeFileSync(kept, 'THEIRS');
-    const late = root.run([giveBack(items)]);
-    expect([late.exitCode, late.output, readFileSync(kept, 'utf8')]).toEqual([DRIFTED_EXIT, [`${kept} has changed since kubewright made the plan`], 'THEIRS']);
-    writeFileSync(kept, 'OURS');
-    expect(root.run([giveBack(items)]).exitCode).toBe(0);
-    expect([existsSync(kept), readFileSync(changed, 'utf8')]).toEqual([false, 'THEIRS']);
-  });
-
-  it('is kept for a person where others have changed it since, beyond this reset and the next', () => {
-    const path = put(root.at('etc', 'a'), 'theirs');
-    root.run([write(path)], values);
-    writeFileSync(path, 'somebody was here');
-    const { stays, keeps } = decideWhatGoes(root.ledgerFacts());
-    expect([keeps, stays[0]]).toEqual([
-      [sha256('theirs')],
-      `changed later by other software: ${path} (kubewright leaves it as it is. The earlier version: /var/lib/kubewright/kept/${sha256('theirs')})`,
-    ]);
-    root.standIn('sync', `[ ! -e ${root.at('state', 'backup')} ] || echo 'before the copies go' >> ${root.at('calls')}`);
-    const close = (names: readonly string[]) => root.run([goal({ kind: 'ledger-closed', stays, keeps: names })]).exitCode;
-    expect([close(keeps), close(keeps), close([])]).toEqual([0, 0, 0]);
-    expect(root.read('state', 'kept', sha256('theirs'))).toBe('theirs');
-    expect([statSync(root.at('state', 'kept')).mode & 0o777, existsSync(root.at('state', 'backup')), root.calls()[1]]).toEqual([0o700, false, 'before the copies go']);
-  });
-
-  it('is not what others have changed since: that is said to stay', () => {
-    const path = root.at('etc', 'a');
-    root.run([write(path)], values);
-    writeFileSync(path, 'somebody was here');
-    const facts = root.ledgerFacts();
-    expect(isChangedByOthers(itemAt(facts, path))).toBe(true);
-    const { items, stays } = decideWhatGoes(facts);
-    expect(items.map((item) => item.path)).not.toContain(path);
-    expect(stays[0]).toBe(`changed later by other software: ${path} (kubewright leaves them as they are)`);
-  });
-
-  it('is no file that kubewright removed, if somebody has written it again since', () => {
-    const path = put(root.at('etc', 'a'), 'theirs');
-    root.run([goal({ kind: 'absent', path, because: 'it must go', secret: false })]);
-    const { items } = decideWhatGoes(root.ledgerFacts());
-    expect(items.map((item) => item.path)).toContain(path);
-    writeFileSync(path, 'theirs again');
-    expect(decideWhatGoes(root.ledgerFacts())).toMatchObject({ items: [], keeps: [sha256('theirs')] });
-  });
-
-  it('is a directory only as far as it is empty', () => {
-    const path = root.at('etc', 'made', 'file');
-    root.run([write(path)], values);
-    put(root.at('etc', 'made', 'theirs'), 'x');
-    expect(root.run([giveBack(root.ledgerFacts().items)]).exitCode).toBe(0);
-    expect([existsSync(path), existsSync(root.at('etc', 'made', 'theirs'))]).toEqual([false, true]);
-  });
-
-  it('are trees: those that were empty are emptied, those that were not there go', () => {
-    const [empty, absent] = [root.at('var', 'empty'), root.at('var', 'absent')];
-    for (const tree of [empty, absent]) put(`${tree}/pods/x/y`, 'data');
-    chmodSync(empty, 0o700);
-    const tree = (path: string, fields: Partial<LedgerItem>): LedgerItem => ({
-      path,
-      what: 'tree',
-      existed: false,
-      backup: '',
-      was: '',
-      written: [],
-      now: '3',
-      digest: '',
-      ...fields,
-    });
-    expect(root.run([giveBack([tree(empty, { existed: true, was: `0 755 ${OWNER}` }), tree(absent, {})])]).exitCode).toBe(0);
-    expect([existsSync(`${empty}/pods`), statSync(empty).mode & 0o777, existsSync(absent)]).toEqual([false, 0o755, false]);
-  });
-
-  it('are units: ours are disabled before their files go, those of others run again', () => {
-    root.standIn('systemctl');
-    const unit = (path: string, was: string): LedgerItem => ({ path, what: 'unit', existed: true, backup: '', was, written: [], now: 'enabled inactive', digest: '' });
-    const path = put(root.at('ours.service'), OURS);
-    const file: LedgerItem = { path, what: 'file', existed: false, backup: '', was: '', written: [sha256(OURS)], now: `file 644 ${OWNER}`, digest: sha256(OURS) };
-    root.standIn('rm', 'exec /bin/rm "$@"');
-    root.run([giveBack([file, unit('ours.service', 'disabled inactive'), unit('theirs.service', 'enabled active')])]);
-    const calls = root.calls().map((call) => call.replace(root.path, ''));
-    expect(calls).toEqual([
-      'systemctl --no-reload disable -q ours.service',
-      'rm -f -- /ours.service',
-      'systemctl daemon-reload',
-      'systemctl enable -q theirs.service',
-      'systemctl restart theirs.service',
-    ]);
   });
 });

@@ -90,12 +90,13 @@ describe('a node that is stopped', () => {
   const BOTH_TREES = [RUNTIME_TREE, { ...RUNTIME_TREE, path: '/var/lib/containerd' }];
 
   it.each([
-    ['a pod has a network of its own', ['cni-a'], BOTH_TREES, 'kubepods.slice', 1],
-    ['the data of the runtime stays', [], [RUNTIME_TREE], 'kubepods.slice', 1],
-    ['the pods are below another control group', [], BOTH_TREES, 'own.slice/own-kubepods.slice', 1],
-    ['none of that', [], BOTH_TREES, 'kubepods.slice', 0],
-    ['none of that, with cgroup v1', [], BOTH_TREES, 'systemd/kubepods.slice', 0],
-  ])('needs the runtime to remove pods only for a reason: %s', (_case, networks, items, group, removals) => {
+    ['a pod has a network of its own', { networks: ['cni-a'] }, 1],
+    ['the data of the runtime stays', { items: [RUNTIME_TREE] }, 1],
+    ['the pods are below another control group', { group: 'own.slice/own-kubepods.slice' }, 1],
+    ['none of that', {}, 0],
+    ['none of that, with cgroup v1', { group: 'systemd/kubepods.slice' }, 0],
+  ])('needs the runtime to remove pods only for a reason: %s', (_case, given, removals) => {
+    const { networks, items, group } = { networks: [], items: BOTH_TREES, group: 'kubepods.slice', ...given };
     for (const name of networks) put(`run/netns/${name}`, '');
     put(`${TASKS_DIR}/k8s.io/x/config.json`, networks.map(sandbox).join(''));
     put(`${TASKS_DIR}/k8s.io/x/init.pid`, '21');

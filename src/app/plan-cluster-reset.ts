@@ -1,6 +1,6 @@
 import { AppError } from '../errors/app-error.ts';
 import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
-import { departedOf } from '../facts/departed-nodes.ts';
+import { departedOf, replacedAddress } from '../facts/departed-nodes.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { laneId } from '../plan/plan.ts';
 import type { LaneId } from '../plan/plan.ts';
@@ -102,10 +102,16 @@ function refuseMembers(
   }
   const { nodes, etcdMembers, configMaps } = cluster.value;
   const members = etcdMembers.state === 'known' ? etcdMembers.value.map(({ name }) => name) : [];
-  const departed = departedOf({ configMaps });
-  // The name belongs to another machine by now.
-  const isReplaced = (name: string): boolean =>
-    loaded.unedited !== undefined && loaded.cluster.nodes.some((node) => node.name === name && node.address.openFor(node.name) === departed[name]);
+  const addressIn = (file: LoadedCluster['cluster'] | undefined, name: string): string | undefined => {
+    const node = file?.nodes.find((each) => each.name === name);
+    return node?.address.openFor(node.name);
+  };
+  // The machine has departed, and its name belongs to another one by now. Without another one, it may have registered again and have pods.
+  const isReplaced = (name: string): boolean => {
+    const [given, inFile] = [addressIn(loaded.cluster, name), addressIn(loaded.unedited, name)];
+    if (loaded.unedited === undefined || given === inFile) return false;
+    return given === (inFile === undefined ? replacedAddress({ configMaps }, name) : departedOf({ configMaps })[name]);
+  };
   const absent = added.filter((name) => loaded.unedited?.nodes.some((node) => node.name === name) !== true);
   const serving = names.filter((name) => (name in nodes || members.includes(name)) && !isReplaced(name));
   if (serving.length === 0) return;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { release } from '../catalogue/catalogue.ts';
 import { AppError } from '../errors/app-error.ts';
+import { printTexts } from '../facts/probes/file-texts.ts';
 import { encoded, recorded } from '../facts/testing/recorded-answers.ts';
 import { encodeAnswer, podViewWell } from '../facts/pod-view/testing/recorded-pod-view.ts';
 import type { Host, HostRunEvent, RunRequest } from '../hosts/host.ts';
@@ -79,9 +80,9 @@ describe('verifyCluster while a control plane is away', () => {
 
 it('starts pods from an image of the release that runs, though the file has the next one already', async () => {
   const path = '/etc/kubernetes/manifests/kube-apiserver.yaml';
-  const manifest = Buffer.from('spec: {containers: [{image: "registry.k8s.io/kube-apiserver:v1.36.3"}]}').toString('base64');
+  const manifest = 'spec: {containers: [{image: "registry.k8s.io/kube-apiserver:v1.36.3"}]}';
   const facts = recorded('control-plane');
-  const answer = encoded({ ...facts, texts: `${facts['texts'] ?? ''}${path}|${manifest}\n` });
+  const answer = encoded({ ...facts, texts: `${facts['texts'] ?? ''}${printTexts([[path, manifest]])}` });
   const probes: string[] = [];
   const host: Host = {
     ...readingHost('cp-1', (script) => (script.includes('/readyz 2>') ? 'ok' : answer)),

@@ -1,5 +1,9 @@
 import type { NodeContext } from '../model/cluster.ts';
+import { addressOf } from './changes/departures.ts';
+import type { Removal } from './changes/departures.ts';
+import type { DraftBoard } from './draft-board.ts';
 import { prepareStep } from './prepare.ts';
+import { forgetStep } from './remove-node.ts';
 import type { Scene } from './scene.ts';
 import { laneOfNode } from './scene.ts';
 import { after, means } from './step-types.ts';
@@ -11,21 +15,42 @@ interface Nodes {
   readonly members: readonly NodeContext[];
 }
 
-/** For each control plane that leaves etcd in the steps so far, drafts that the members forget their connections to it. An address that gets an API server again needs none of that. */
-export function planForgottenConnections({ board }: Scene, { contexts, members }: Nodes): void {
+/** A control plane that leaves, with the address in its Node object. */
+export interface FormerServer {
+  readonly node: string;
+  readonly address: string;
+}
+
+/** Must be read before the removals are drafted. */
+export function formerServers(board: DraftBoard, removals: readonly Removal[]): readonly FormerServer[] {
+  return removals.flatMap(({ node, role }) => {
+    const address = role === 'control-plane' ? addressOf(board, node) : undefined;
+    return address === undefined ? [] : [{ node, address }];
+  });
+}
+
+/**
+ * For each control plane that leaves etcd in the steps so far, drafts that the members forget their connections to it. The same goes for those of `former` that left etcd in an
+ * interrupted run. An address that gets an API server again needs none of that.
+ */
+export function planForgottenConnections({ board }: Scene, { contexts, members }: Nodes, former: readonly FormerServer[]): void {
   const serving = new Set<string>(contexts.flatMap(({ node }) => (node.role === 'control-plane' ? [node.address.openFor(node.name)] : [])));
   const leaving = board
     .steps()
-    .flatMap(({ id, actions }) => actions.flatMap(({ action }) => (action.kind === 'member-absent' && action.isUnstarted !== true ? [{ id, ...action }] : [])));
-  for (const { id, node, peerURL } of leaving) {
-    const address = new URL(peerURL).hostname;
+    .flatMap(({ id, actions }) =>
+      actions.flatMap(({ action }) =>
+        action.kind === 'member-absent' && action.isUnstarted !== true ? [{ needs: after(id), node: action.node, address: new URL(action.peerURL).hostname }] : [],
+      ),
+    );
+  const hasLeft = ({ node }: FormerServer): boolean => leaving.every((other) => other.node !== node) && board.has(forgetStep(node));
+  for (const { needs, node, address } of [...leaving, ...former.filter(hasLeft).map((server) => ({ ...server, needs: [] }))]) {
     if (serving.has(address)) continue;
     for (const context of members.filter((member) => !board.isRefused(prepareStep(member.node.name))))
       board.addMeans({
         id: `${context.node.name}/disconnect-${node}`,
         title: `forget connections to ${node}`,
         on: { lane: laneOfNode(context) },
-        needs: after(id),
+        needs,
         actions: [means({ kind: 'connections-forgotten', node, address })],
       });
   }

@@ -27,7 +27,8 @@ import { departureWarnings } from './departure-warnings.ts';
 import { DEPARTED_STEP, planDeparted } from './plan-departed.ts';
 import type { DraftBoard, Drafted, RefusedStep } from './draft-board.ts';
 import { planProxy, planTidy, proxyStep, tidyStep } from './endpoint.ts';
-import { planForgottenConnections } from './forget-connections.ts';
+import { formerServers, planForgottenConnections } from './forget-connections.ts';
+import type { FormerServer } from './forget-connections.ts';
 import { CA_STEP, PKI_STEP, TOKEN_STEP, initStep, planAuthority, planInit, planSecrets } from './init.ts';
 import { joinStep, planJoin, planProof, proveStep } from './join.ts';
 import { certificateStep, planAddresses, planCertificate } from './kubelet-certificates.ts';
@@ -158,7 +159,7 @@ function draftDeploy(input: DeployInput): Draft {
   const notes: QuorumNotes = { refused: [], risks: [...departureWarnings(board, sorted.removals, cluster.nodes)] };
   const members = 'living' in start ? expectedMembers(board, contexts) : [];
   const unstarted = 'living' in start ? planUnstartedMembers(scene, contexts, sorted.removals) : [];
-  const leaving = { ...departuresOf(sorted.removals, contexts), unstarted, notes };
+  const leaving = { ...departuresOf(sorted.removals, contexts), servers: formerServers(board, sorted.removals), unstarted, notes };
   const down = sorted.removals.filter(({ isDown }) => isDown);
   const saveEtcd = (): void => offerSavedEtcd(scene, contexts.filter(isControlPlane), { removals: sorted.removals, notes });
   // Members that are down leave before the preparations, all others after them.
@@ -197,11 +198,12 @@ interface Leaving {
   readonly dead: readonly Removal[];
   readonly rejoins: readonly Rejoin[];
   readonly forGood: readonly Removal[];
+  readonly servers: readonly FormerServer[];
   readonly unstarted: readonly UnstartedMember[];
   readonly notes: QuorumNotes;
 }
 
-function departuresOf(removals: readonly Removal[], contexts: readonly NodeContext[]): Omit<Leaving, 'unstarted' | 'notes'> {
+function departuresOf(removals: readonly Removal[], contexts: readonly NodeContext[]): Omit<Leaving, 'servers' | 'unstarted' | 'notes'> {
   const rejoins = removals.flatMap((removal) => contexts.filter(({ node }) => node.name === removal.successor).map((context) => ({ removal, context })));
   return {
     dead: removals.filter(({ consent }) => consent === 'dead'),
@@ -305,7 +307,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   for (const context of concerned) planTidy(scene, context);
   for (const context of concerned) planCertificate(scene, context, after(...ADDON_STEPS));
   planRemovals(scene.board, { ...leaving, forGood: leaving.forGood.filter((removal) => !old.includes(removal)) }, [...plannedSteps(scene.board, names), ...upgrade]);
-  planForgottenConnections(scene, { contexts, members: standing.members });
+  planForgottenConnections(scene, { contexts, members: standing.members }, leaving.servers);
   // DaemonSets wait for the pods of a node until its object is deleted.
   const settled = [
     ...upgrade,

@@ -87,7 +87,8 @@ export function planRemoval(board: DraftBoard, removal: Removal, { needs, before
   planMember(board, removal, { needs, isOrderly });
   if (hasMachine)
     planMachineReset(board, { node, lane, needs: [...needs, ...after(drainStep(node), memberStep(node))], rejoins: successor !== undefined && lane === laneId(successor) });
-  if (isDown)
+  // A silent kubelet confirms no unmounts either.
+  if (isDown || removal.isSilent === true)
     board.add({
       id: freeStep(node),
       title: `release the pods and volumes of ${node}`,

@@ -25,7 +25,7 @@ kw_pids() {
     kw_foreign "$process" && continue
     program=$(readlink "$process/exe") || continue
     program=\${program%" (deleted)"}
-    [ "\${program##*/}" = "$1" ] && printf '%s ' "\${process#/proc/}"
+    [ "\${program##*/}" = "$1" ] && printf '%s ' "\${process##*/}"
   done
   return 0
 }`;

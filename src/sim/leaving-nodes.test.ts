@@ -4,7 +4,7 @@ import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import { planClusterReset } from '../app/plan-cluster-reset.ts';
 import { reportedIn } from '../model/reported.ts';
 import { inputFor } from '../planners/testing/deploy-input.ts';
-import { withCluster } from '../planners/testing/living.ts';
+import { withCluster, withHost } from '../planners/testing/living.ts';
 import { planDeploy } from '../planners/plan-deploy.ts';
 import { clusterStatus } from '../app/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
@@ -125,24 +125,47 @@ describe('the old machine of a replaced node acts as that node', () => {
     return world;
   }
 
-  it('plan names it, and does not offer to clean the new machine', async () => {
+  it.each([
+    ['stays', wanted],
+    ['leaves', without('w-1')],
+  ])('plan names it, and cleans no machine, if the node %s', async (_what, { cluster }) => {
     const world = await replaced();
     const { snapshot } = await planOn(world, wanted);
     const taken = withCluster(snapshot, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, internalIPs: reportedIn('address', ['10.0.0.21']) } } }));
-    const { unsupported, removals } = planDeploy(inputFor(wanted.cluster, taken));
+    const { unsupported, removals } = planDeploy(inputFor(cluster, taken));
     expect(removals).toEqual([]);
     expect(unsupported).toEqual([{ where: 'node w-1', why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string }]);
   });
 
-  it('reset accepts its address, but not that of the new machine', async () => {
-    const world = await replaced();
+  /** `loaded` has the address from `--node`, and `unedited` is the file. */
+  function reset(world: SimWorld, loaded: LoadedCluster, machine: string) {
     const { fleet } = new SimOperator(world);
-    const reset = (loaded: LoadedCluster, machine: string) =>
-      world.clock.drive(
-        planClusterReset(loaded, { fleet: new Map([...fleet, [laneId('w-1'), fleet.get(laneId(machine))!]]), signal, onProgress: () => undefined, allowed: [], only: ['w-1'] }),
-      );
-    expect((await reset({ ...loadedOf(whole), unedited: wanted.cluster }, 'former w-1')).plan.steps.map(({ id }) => id)).toEqual(['w-1/reset']);
-    await expect(reset(wanted, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+    const context = { fleet: new Map([...fleet, [laneId('w-1'), fleet.get(laneId(machine))!]]), signal, onProgress: () => undefined, allowed: [], only: ['w-1'] };
+    return world.clock.drive(planClusterReset(loaded, context));
+  }
+
+  it.each([
+    ['has', wanted],
+    ['no longer has', without('w-1')],
+  ])('reset accepts its address, but not that of the new machine, if the file %s the node', async (_what, { cluster: unedited }) => {
+    const world = await replaced();
+    expect((await reset(world, { ...loadedOf(whole), unedited }, 'former w-1')).plan.steps.map(({ id }) => id)).toEqual(['w-1/reset']);
+    await expect(reset(world, { ...wanted, unedited }, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+    await expect(reset(world, wanted, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+  });
+
+  it('a dead worker that nobody has replaced and that has registered again is removed, not reset', async () => {
+    const world = running();
+    const [left, node] = [without('w-1'), world.cluster!.nodes['w-1']!];
+    world.machine('w-1').cut();
+    world.dead = ['w-1'];
+    await applyOn(world, left);
+    world.dead = [];
+    world.machine('w-1').boot();
+    world.cluster!.put({ ...node, isReady: true });
+    settleWorld(world);
+    await expect(reset(world, { ...loadedOf(whole), unedited: left.cluster }, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+    expect(await stepsOf(world, left)).toEqual(expect.arrayContaining(['w-1/drain', 'w-1/reset', 'w-1/forget']));
   });
 });
 
@@ -150,11 +173,16 @@ it('starts every kubelet with the name of its node, whatever the host name is', 
   for (const { name } of whole.nodes) expect(deployed.machine(name).text('/etc/systemd/system/kubelet.service.d/10-kubeadm.conf')).toContain(` --hostname-override=${name} `);
 });
 
-it('does not wait for the silent kubelet of a control plane whose etcd member is healthy', async () => {
+it.each([
+  ['', false],
+  [', also if an earlier run removed the manifests in vain', true],
+])('does not wait for the silent kubelet of a control plane whose etcd member is healthy%s', async (_when, isBegun) => {
   const left = without('cp-2');
   const { snapshot } = await planOn(running(), left);
-  const silent = withCluster(snapshot, ({ nodes }) => ({ nodes: { ...nodes, 'cp-2': { ...nodes['cp-2']!, isReady: false, isSilent: true } } }));
+  const seen = isBegun ? withHost(snapshot, 'cp-2', ({ files }) => ({ files: { ...files, [manifestPath('kube-apiserver')]: { type: 'absent' } } })) : snapshot;
+  const silent = withCluster(seen, ({ nodes }) => ({ nodes: { ...nodes, 'cp-2': { ...nodes['cp-2']!, isReady: false, isSilent: true } } }));
   const actions = planDeploy(inputFor(left.cluster, silent)).plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  expect(actions).toContainEqual({ kind: 'node-out-of-service', node: 'cp-2' });
   expect(actions).toContainEqual({ kind: 'node-drained', node: 'cp-2', isCutOff: true });
   expect(actions).toContainEqual({ kind: 'control-plane-retired', node: 'cp-2', isSilent: true });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Fleet } from '../app/look/observe-fleet.ts';
 import { clusterStatus } from '../app/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
+import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { laneId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
@@ -67,6 +68,10 @@ it('all nodes forget their connections to a control plane after it has left, unl
     (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) => actions.some(({ action }) => action.kind === 'connections-forgotten'));
   const ofEach = { needs: [{ step: 'cp-1/leave-etcd' }], actions: [{ action: { address: '10.0.0.11' } }] };
   expect(await forgetting(without('cp-1'))).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((lane) => ({ on: { lane }, ...ofEach })));
+  const interrupted = await running();
+  interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
+  interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
+  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((lane) => ({ on: { lane }, ...ofEach, needs: [] })));
   const renamed = await running();
   rename(renamed, 'cp-1', 'cp-9');
   expect(await forgetting(changed('cp-1', { name: 'cp-9' }), renamed)).toEqual([]);

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, symlinkSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import { runMoved } from '../testing/run-moved.ts';
@@ -32,4 +32,23 @@ it.each([
   ['it may answer requests after it has closed its port', '--shutdown-send-retry-after=false', ':'],
 ])('waits while %s', async (_why, flag, ss) => {
   expect(await waitsFor(flag, ss)).toBeGreaterThan(0);
+});
+
+it('stops a silent kubelet first, and then ends the API server itself', async () => {
+  const root = new FakeRoot();
+  copyFileSync('/bin/sh', root.at('kube-apiserver'));
+  const server = spawn(root.at('kube-apiserver'), ['-c', 'read line']);
+  onTestFinished(() => {
+    server.kill('SIGKILL');
+    root.remove();
+  });
+  await once(server, 'spawn');
+  // The script must see no other API server of this machine.
+  root.hidesProcesses();
+  for (const name of ['self', String(server.pid)]) symlinkSync(`/proc/${name}`, root.at('proc', name));
+  root.standIn('etcdctl');
+  root.standIn('systemctl', `[ -e /proc/${server.pid}/exe ]`);
+  expect(runMoved(root, { kind: 'control-plane-retired', node: 'cp-1', isSilent: true }, ['/etc/kubernetes']).exitCode).toBe(0);
+  expect(root.calls()).toContain('systemctl stop kubelet.service');
+  expect(await once(server, 'exit')).toEqual([null, 'SIGTERM']);
 });

@@ -1,9 +1,9 @@
-import { fileKey } from '../../facts/keys.ts';
+import { fileKey, processKey } from '../../facts/keys.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { handOverShell } from '../../shell/etcd-shell.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
-import { withFile } from '../predict.ts';
+import { withFile, withHost } from '../predict.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 
 /**
@@ -20,6 +20,8 @@ export interface ControlPlaneRetiredAction {
 const PROGRAMS = CONTROL_PLANE_COMPONENTS.filter((component) => component !== 'etcd');
 const SERVED = PROGRAMS.map(manifestPath);
 const API_SERVER = manifestPath('kube-apiserver');
+
+const runsKey = processKey('kube-apiserver', (processes) => processes.length > 0, 'runs');
 
 /** An API server with open watches needs 30 s to end, and its pod has 30 s more. */
 const ENDED_WITHIN_SECONDS = 90;
@@ -43,10 +45,13 @@ export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
   words: ({ node }) => `hand over the leadership of etcd, and stop the API server, controller manager and scheduler of ${node}`,
   details: () => ({}),
   probes: () => SERVED.map((path) => ({ probe: 'file', path, text: false }) as const),
-  progress: (_action, reading) => {
+  progress: ({ isSilent }, reading) => {
     const fact = reading.read(fileKey(API_SERVER));
     if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'done' : 'absent';
+    if (fact.value.type !== 'absent') return 'absent';
+    // An earlier run may have removed the manifest before the cluster noticed that the kubelet is silent.
+    const runs = isSilent === true ? reading.read(runsKey) : undefined;
+    return runs?.state === 'known' && runs.value ? 'absent' : 'done';
   },
   lasts: () => ({ mostSeconds: ENDED_WITHIN_SECONDS }),
   script: ({ node, isSilent }) => ({
@@ -57,5 +62,9 @@ rm -f ${[...SERVED.filter((path) => path !== API_SERVER), API_SERVER].map(quote)
 ${AWAIT_END}`,
     inputs: [],
   }),
-  predict: (_action, view) => SERVED.reduce((seen, path) => withFile(seen, path, { type: 'absent' }), view),
+  predict: (_action, view) =>
+    withHost(
+      SERVED.reduce((seen, path) => withFile(seen, path, { type: 'absent' }), view),
+      ({ processes }) => ({ processes: processes.filter(({ name }) => !PROGRAMS.some((program) => program === name)) }),
+    ),
 };

@@ -90,12 +90,12 @@ describe('connections to a control plane that has left', () => {
   const VANISHED = fails("Operation failed: such conntrack doesn't exist");
 
   it.each([
-    ['are deleted', ':', ':', 1, 0],
-    ['may be none', fails('0 flow entries have been deleted.'), ':', 1, 0],
-    ['are all deleted if one expires meanwhile, which ends conntrack early', VANISHED, ':', 2, 0],
-    ['are not deleted forever', VANISHED, VANISHED, 20, 1],
-    ['stay if conntrack fails, and so does the step', fails('Operation failed: invalid parameters'), ':', 1, 1],
-  ])('%s', (_what, first, later, calls, exitCode) => {
+    ['are deleted', ':', ':', [1, 0]],
+    ['may be none', fails('0 flow entries have been deleted.'), ':', [1, 0]],
+    ['are all deleted if one expires meanwhile, which ends conntrack early', VANISHED, ':', [2, 0]],
+    ['are not deleted forever', VANISHED, VANISHED, [20, 1]],
+    ['stay if conntrack fails, and so does the step', fails('Operation failed: invalid parameters'), ':', [1, 1]],
+  ])('%s', (_what, first, later, [calls, exitCode]) => {
     root.standIn('conntrack', `if [ -e ${root.at('again')} ]; then ${later}; else : > ${root.at('again')}; ${first}; fi`);
     const run = root.run([action]);
     expect([root.calls().length, run.exitCode]).toEqual([calls, exitCode]);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
+import { printTexts } from '../../facts/probes/file-texts.ts';
 import { encoded, recorded, recordedRequests } from '../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../hosts/host.ts';
 import { laneId } from '../../plan/plan.ts';
@@ -79,7 +80,7 @@ describe('the cluster', () => {
         ...rest,
         stat: `${path}|regular file|1|644|root:root\n${stat}`,
         sha256: `${sha256}${'0'.repeat(64)}  ${path}\n`,
-        texts: `${texts}${path}|${base64(pem.join(''))}\n`,
+        texts: `${texts}${printTexts([[path, pem.join('')]])}`,
       });
     };
 

@@ -1,6 +1,6 @@
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { isDrained } from '../../facts/cluster-facts.ts';
-import { departedOf } from '../../facts/departed-nodes.ts';
+import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import { whyStrange } from '../../facts/strange-node.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
@@ -69,6 +69,7 @@ const aliveKey = (node: string) => clusterKey(`why ${node} is alive`, (cluster) 
 const drainedKey = (node: string) => clusterKey(`${node} is drained`, ({ nodes }) => nodes[node] !== undefined && isDrained(nodes[node]), String);
 const addressKey = (node: string) => clusterKey(`address of ${node}`, ({ nodes }) => nodes[node]?.internalIPs[0] ?? '', String);
 const departedKey = (node: string) => clusterKey(`address of the replaced machine of ${node}`, (cluster) => departedOf(cluster)[node] ?? '', String);
+const replacedKey = (node: string) => clusterKey(`address of the machine whose name ${node} went to another`, (cluster) => replacedAddress(cluster, node) ?? '', String);
 const silentKey = (node: string) => clusterKey(`the kubelet of ${node} is silent`, ({ nodes }) => nodes[node]?.isSilent === true, String);
 const memberKey = (node: string) =>
   clusterKey(
@@ -91,11 +92,14 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
     ...(option !== undefined && { option }),
   });
   const isDead = context.dead.has(node);
+  const address = addressOf(board, node);
+  // The removal would clean the old machine, and leave the new one as it is.
+  if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (hostTraces(board.reading(lane)) === 'unknown') {
     if (!isDead) return refuse('its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back', `--dead ${node}`);
     const alive = board.read(undefined, aliveKey(node));
     if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
-    return { node, role, lane, isDown: true, abandoned: addressOf(board, node), consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
+    return { node, role, lane, isDown: true, abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
   }
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
   const why = whyNotNode(board, { node, lane }, context);

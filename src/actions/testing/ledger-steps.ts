@@ -1,0 +1,31 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { dirname } from 'node:path';
+import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import type { Planned } from '../../plan/plan.ts';
+import { sha256 } from '../../util/sha256.ts';
+import type { Action } from '../action.ts';
+
+export const OWNER = `${userInfo().username}:${execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim()}`;
+export const goal = (action: Action): Planned<Action> => ({ role: 'goal', action });
+export const OURS = 'ours\n';
+export const values = { [sha256(OURS)]: OURS };
+
+export function put(path: string, text: string): string {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+  return path;
+}
+
+export const write = (path: string): Planned<Action> => {
+  const now = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  return goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [{ text: sha256(OURS) }], was: now === undefined ? { absent: true } : { sha256: sha256(now) } });
+};
+export const giveBack = (items: readonly LedgerItem[]): Planned<Action> => goal({ kind: 'given-back', items });
+
+export function itemAt({ items }: LedgerFacts, path: string): LedgerItem {
+  const found = items.find((item) => item.path === path);
+  if (found === undefined) throw new Error(`the ledger has no ${path}`);
+  return found;
+}
