@@ -31,7 +31,7 @@ function stepSecondsIn(events: string): Applied['stepSeconds'] {
   return (step) => round1((steps.find((each) => each.step === step)?.durationMs ?? Number.NaN) / 1000);
 }
 
-const clusterFile = z.looseObject({ spec: z.looseObject({ nodes: z.array(z.looseObject({ name: z.string() })) }) });
+const clusterFile = z.looseObject({ spec: z.looseObject({ nodes: z.array(z.looseObject({ name: z.string(), address: z.string() })) }) });
 
 /** Measures how long it takes to add a worker, to remove a control plane, and to add it again. If no lab can be created, returns the reason. */
 export async function measureNodes(): Promise<object> {
@@ -39,12 +39,13 @@ export async function measureNodes(): Promise<object> {
   if (problems.length > 0) return { notMeasured: `it needs a lab: ${problems.join('; ')}` };
   const directory = await mkdtemp(join(tmpdir(), 'kubewright-nodes-'));
   const file = join(directory, 'cluster.yaml');
-  const apply = async (...words: readonly string[]): Promise<Applied> => {
+  const timed = async (...words: readonly string[]): Promise<Applied> => {
     await awaitIdleHost();
     const [began, stolen] = [performance.now(), watchStolen()];
-    const { stdout } = await runProgram(TOOL, ['apply', '-f', file, '--yes', '--no-verify', '-o', 'json', ...words]);
+    const { stdout } = await runProgram(TOOL, [...words, '-f', file, '--yes', '--no-verify', '-o', 'json']);
     return { seconds: round1((performance.now() - began) / 1000), stolenPercent: stolen(), stepSeconds: stepSecondsIn(stdout) };
   };
+  const apply = (...words: readonly string[]): Promise<Applied> => timed('apply', ...words);
   try {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '3', '--workers', '2']);
@@ -55,10 +56,10 @@ export async function measureNodes(): Promise<object> {
     };
     await without(WORKER);
     await apply();
+    const placed = whole.spec.nodes.flatMap(({ name, address }) => (name === WORKER ? [`${name}=${address}`] : []));
     const rounds: object[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      await without();
-      const { seconds: addWorkerSeconds, stolenPercent: addWorker } = await apply();
+      const { seconds: addWorkerSeconds, stolenPercent: addWorker } = await timed('node', 'add', ...placed);
       await without(CONTROL_PLANE);
       const { seconds: removeControlPlaneSeconds, stolenPercent: removeControlPlane, stepSeconds } = await apply('--allow', `remove=${CONTROL_PLANE}`);
       await without();

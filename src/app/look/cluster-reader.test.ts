@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { unknown } from '../../plan/fact.ts';
 import type { Host } from '../../hosts/host.ts';
 import { laneId } from '../../plan/plan.ts';
+import type { PollClock } from '../../util/poll.ts';
 import { ClusterReader } from './cluster-reader.ts';
 
 const CP_1 = laneId('cp-1');
@@ -18,7 +19,7 @@ function hostAnswering(...answers: readonly string[]): Host {
   return { read } as unknown as Host;
 }
 
-function readerOf(cp1: Host, cp2: Host): ClusterReader {
+function readerOf(cp1: Host, cp2: Host, clock?: PollClock): ClusterReader {
   return new ClusterReader(
     new Map([
       [CP_1, cp1],
@@ -26,6 +27,7 @@ function readerOf(cp1: Host, cp2: Host): ClusterReader {
     ]),
     [CP_1, CP_2],
     { hosts: {}, cluster: unknown('not looked at') },
+    clock,
   );
 }
 
@@ -45,6 +47,14 @@ describe('pick', () => {
     const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('no'));
     const pick = () => reader.pick(never, new Set(), { except: CP_2, deadlineMs: 1 });
     expect(await Promise.all([pick(), pick(), pick()])).toEqual([CP_1, CP_1, CP_1]);
+  });
+
+  it('relies on a ready answer for a second, however often it is used', async () => {
+    let nowMs = 0;
+    const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('ok'), { now: () => nowMs, delay: async () => undefined });
+    const picked = [];
+    for (nowMs of [0, 500, 999, 1000]) picked.push(await reader.pick(never, new Set()));
+    expect(picked).toEqual([CP_1, CP_1, CP_1, CP_2]);
   });
 
   it('passes over one whose API server is not ready', async () => expect(await readerOf(hostAnswering('no'), hostAnswering('ok')).pick(never, new Set())).toBe(CP_2));

@@ -15,6 +15,9 @@ import { sharedLook } from './shared-look.ts';
 /** Enough time for an API server to start, or for its etcd to elect a leader. */
 const PICK_DEADLINE_MS = 60_000;
 
+/** Steps often start right after one another. For this long, they all rely on one answer of a ready API server. */
+const READY_FOR_MS = 1000;
+
 interface PickOptions {
   readonly deadlineMs?: number;
   /** A control plane to leave out. */
@@ -31,6 +34,7 @@ export class ClusterReader {
   #lanes: readonly LaneId[];
   /** Control planes that are being asked whether they are ready. Steps that start together share the answer. */
   readonly #asked = new Map<LaneId, Promise<ApiReadiness>>();
+  readonly #readyAtMs = new Map<LaneId, number>();
 
   constructor(fleet: Fleet, controlPlanes: readonly LaneId[], snapshot: Snapshot, clock?: PollClock) {
     this.#fleet = fleet;
@@ -77,9 +81,16 @@ export class ClusterReader {
 
   async #firstReady(lanes: readonly LaneId[], signal: AbortSignal): Promise<LaneId | undefined> {
     for (const lane of lanes) {
-      if ((await this.#readinessOf(lane, signal)) === 'ready') return lane;
+      if (this.#nowMs() - (this.#readyAtMs.get(lane) ?? -Infinity) < READY_FOR_MS) return lane;
+      if ((await this.#readinessOf(lane, signal)) !== 'ready') continue;
+      this.#readyAtMs.set(lane, this.#nowMs());
+      return lane;
     }
     return undefined;
+  }
+
+  #nowMs(): number {
+    return this.#clock?.now() ?? performance.now();
   }
 
   #readinessOf(lane: LaneId, signal: AbortSignal): Promise<ApiReadiness> {

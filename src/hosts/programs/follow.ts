@@ -6,7 +6,7 @@ import { program } from './prelude.ts';
  * the reader knows whether it has everything.
  */
 export const FOLLOW_FUNCTIONS = `
-kw_alive() { [ -e "$dir/pid" ] && grep -qaF "$dir/runner" "/proc/$(cat "$dir/pid")/cmdline" 2>/dev/null; }
+kw_alive() { read -r pid 2>/dev/null < "$dir/pid" && grep -qaF "$dir/runner" "/proc/$pid/cmdline" 2>/dev/null; }
 kw_await() {
   tries=0
   until [ -e "$dir/exit" ] || { [ -n "$2" ] && [ -e "$dir/$2" ]; }; do
@@ -20,14 +20,15 @@ kw_follow() {
   kw_begin "$nonce"
   kw_await 500 pid
   if [ ! -e "$dir/exit" ] && kw_alive; then
-    tail -c "+$(($1 + 1))" -f -s 0.02 --pid="$(cat "$dir/pid")" "$dir/out"
+    tail -c "+$(($1 + 1))" -f -s 0.02 --pid="$pid" "$dir/out"
   else
     tail -c "+$(($1 + 1))" "$dir/out"
   fi
   kw_await 1000 ''
-  case $(cat "$dir/exit") in
+  read -r outcome < "$dir/exit"
+  case $outcome in
     fenced) kw_end fenced "$(cat "$STATE/lock.json")" ;;
-    *) kw_end "$(cat "$dir/exit")" "$(stat -c %s "$dir/out")" ;;
+    *) kw_end "$outcome" "$(stat -c %s "$dir/out")" ;;
   esac
 }
 `.trim();

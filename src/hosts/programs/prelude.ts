@@ -18,6 +18,7 @@ kw_inputs() {
     left=$((left - 1))
   done
 }
+kw_remove() { [ ! -e "$1" ] || rm -rf "$1"; }
 kw_uptime() { read -r up idle < /proc/uptime; echo "\${up%%.*}"; }
 kw_outcome() {
   if { [ "$1" -eq 124 ] || [ "$1" -eq 137 ]; } && [ $(($(kw_uptime) - $2)) -ge "$3" ]; then echo deadline; else echo "exited $1"; fi

@@ -14,7 +14,7 @@ kw_finish() {
 }
 if [ "$1" = clean ]; then
   [ -e "$dir/exit" ] || kw_finish killed "$SERVICE_RESULT"
-  rm -rf "$dir/in" "$dir/script"
+  kw_remove "$dir/in"; kw_remove "$dir/script"
   exit 0
 fi
 echo $$ > "$dir/pid.new" && mv "$dir/pid.new" "$dir/pid"

@@ -8,7 +8,7 @@ const KEPT_RUNS = 20;
 const FUNCTIONS = `
 kw_receive() {
   kw_sweep "$RUN/new"
-  rm -rf "$new"
+  kw_remove "$new"
   mkdir -p "$new/in" || exit 1
   kw_file "$new/runner" "$1"
   kw_file "$new/meta" "$2"
@@ -38,9 +38,8 @@ kw_started() {
 }
 kw_start() {
   if kw_fenced "$run" "$token"; then kw_end fenced "$(cat "$STATE/lock.json")"; fi
-  mkdir -p "$RUN/runs/$run" || exit 1
-  kw_prune
-  rm -rf "$dir"
+  [ -d "$RUN/runs/$run" ] || { mkdir -p "$RUN/runs/$run" || exit 1; kw_prune; }
+  kw_remove "$dir"
   mv -T "$new" "$dir" || exit 1
   systemd-run --quiet --collect --unit="$unit" --service-type=exec \\
     -p UMask=0077 -p StandardInput=null -p StandardOutput=null -p KillMode=control-group -p TimeoutStopSec=10 \\
@@ -70,15 +69,15 @@ ${FUNCTIONS}
 read -r end run step unit token nonce secs offset runner meta script inputs || exit 1
 dir=$RUN/runs/$run/$step
 new=$RUN/new/$$
-trap 'rm -rf "$new"' EXIT
+trap 'kw_remove "$new"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
-mkdir -p "$RUN/runs" "$RUN/new" "$STATE" || exit 1
+[ -d "$RUN/runs" ] && [ -d "$STATE" ] || mkdir -p "$RUN/runs" "$STATE" || exit 1
 kw_receive "$runner" "$meta" "$script" "$inputs"
 exec 8>> "$RUN/start.lock"
 flock -w 60 8 || exit 1
 kw_started || kw_start
 exec 8>&-
-rm -rf "$new"
+kw_remove "$new"
 kw_follow "$offset"
 `,
   );

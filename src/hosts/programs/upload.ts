@@ -43,7 +43,7 @@ kw_begin "$have$(kw_forms)"
 read -r form from at || exit 1
 [ "$from" -eq "$have" ] || truncate -s "$from" "$part" || kw_unwritable
 [ "$keep" = - ] || kw_start_copy "$at" 2> /dev/null
-if [ "$form" = plain ]; then head -c "$((size - from))" >&8 || kw_unwritable; else kw_pieces; fi
+if [ "$form" = plain ]; then kw_take "$((size - from))" >&8 || kw_unwritable; else kw_pieces; fi
 [ "$(kw_part_size)" -eq "$size" ] || exit 1
 kw_store || kw_end corrupt
 if [ -n "$copy" ] && kw_finish_copy 2> /dev/null; then kw_end stored kept; fi
