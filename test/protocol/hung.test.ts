@@ -16,13 +16,16 @@ beforeAll(async () => {
   bench = await startHostBench();
 });
 afterAll(() => bench.close());
-afterEach(() => ['flock', 'head'].forEach((name) => rmSync(join(bench.root, 'bin', name), { force: true })));
+afterEach(() => ['flock', 'dd'].forEach((name) => rmSync(join(bench.root, 'bin', name), { force: true })));
 
 function replace(name: string, script: string): void {
   const path = join(bench.root, 'bin', name);
   writeFileSync(path, `#!/bin/sh\n${script}\n`);
   chmodSync(path, 0o755);
 }
+
+/** Replaces the `dd` that copies a blob. The host also uses it for the few bytes with which it tries its decompressors. */
+const replaceCopy = (script: string): void => replace('dd', `case $2 in count=??) exec /bin/dd "$@" ;; esac\n${script}`);
 
 async function impatiently<T>(use: (host: Host) => Promise<T>): Promise<T> {
   const patience = { lockMs: 1000, stallMs: 1000, endMs: 500 };
@@ -55,15 +58,17 @@ test.each(['attached', 'detached'] as const)('a script whose end the machine nev
 });
 
 test('an upload of which nothing is taken ends in an error', async () => {
-  replace('head', 'exec sleep 8');
+  replaceCopy('exec sleep 8');
   const message = containing('cp-1 (127.0.0.1) is connected, but accepted no more data of blob ');
   await expect(impatiently((host) => host.upload(blob(8 * MIB), { signal }))).rejects.toMatchObject({ ...hung, message });
 });
 
 test('an upload that is slow and goes on does not', async () => {
-  replace('head', 'n=0; while [ $n -lt 12 ]; do dd bs=256k count=1 iflag=fullblock status=none; sleep 0.2; n=$((n + 1)); done');
+  replaceCopy('n=0; while [ $n -lt 12 ]; do /bin/dd bs=256k count=1 iflag=fullblock status=none; sleep 0.2; n=$((n + 1)); done');
   const sent = blob(3 * MIB);
+  const beganMs = performance.now();
   await impatiently((host) => host.upload(sent, { signal }));
+  expect(performance.now() - beganMs).toBeGreaterThan(2000);
   expect(readFileSync(join(bench.layout.stateDir, 'blobs', sent.sha256)).equals(readFileSync(sent.path))).toBe(true);
 });
 
