@@ -1,4 +1,5 @@
 import type { SourceWish } from '../app/artifacts/artifact-source.ts';
+import { concernedFleet } from '../app/look/concerned-fleet.ts';
 import type { OpenFleet } from '../app/look/open-fleet.ts';
 import type { Consents } from '../app/preflight.ts';
 import type { PlanContext, PlannedCluster } from '../app/plan-cluster.ts';
@@ -47,8 +48,8 @@ export async function withPlan(
   use: (planned: Planned) => Promise<void>,
 ): Promise<void> {
   await withFleet(context, { file, sudo, onlyLooks: !collect, secrets: true, judgesFile: true, edits }, async ({ loaded, fleet, reach }) => {
-    // The logins run while the planners load. With `changed`, some machines may need none.
-    if (changed === undefined) await Promise.all([...fleet.values()].flatMap((host) => host.connectAhead?.(context.interruption.signal) ?? []));
+    // The logins run while the planners load.
+    await Promise.all([...concernedFleet(loaded.cluster, fleet, changed).values()].flatMap((host) => host.connectAhead?.(context.interruption.signal) ?? []));
     const plan = planWith ?? (await context.verbs.plan()).planCluster;
     const onProgress = (line: string): void => say(context.terminal, line);
     const always: PlanContext = {

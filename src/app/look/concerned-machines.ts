@@ -5,16 +5,6 @@ import { isOnlyJoins } from '../../planners/only-joins.ts';
 import type { DeployAnswer } from '../../planners/plan-deploy.ts';
 import type { Fleet } from './observe-fleet.ts';
 
-/**
- * Machines to look at when these nodes change. If all of them are workers, these are the workers and the control planes. Otherwise it is the whole fleet,
- * because the API proxy of every node lists the control planes.
- */
-export function concernedFleet({ nodes }: Pick<Cluster, 'nodes'>, fleet: Fleet, changed: ReadonlySet<string> | undefined): Fleet {
-  if (changed === undefined || nodes.some(({ name, role }) => changed.has(name) && role === 'control-plane')) return fleet;
-  const concerned = new Set(nodes.flatMap(({ name, role }) => (role === 'control-plane' || changed.has(name) ? [laneId(name)] : [])));
-  return new Map([...fleet].filter(([lane]) => concerned.has(lane)));
-}
-
 /** Nodes of the file that were not looked at. */
 export function notLookedAt({ nodes }: Pick<Cluster, 'nodes'>, looked: Fleet): readonly string[] {
   return nodes.flatMap(({ name }) => (looked.has(laneId(name)) ? [] : [name]));
