@@ -21,10 +21,13 @@ export interface FormerServer {
   readonly address: string;
 }
 
-/** Must be read before the removals are drafted. */
+/**
+ * Call it before the removals are drafted, because they predict that the Node objects are gone. A kubelet writes its own address there. It therefore counts only if the removal has
+ * found the node's machine at this address.
+ */
 export function formerServers(board: DraftBoard, removals: readonly Removal[]): readonly FormerServer[] {
-  return removals.flatMap(({ node, role }) => {
-    const address = role === 'control-plane' ? addressOf(board, node) : undefined;
+  return removals.flatMap(({ node, role, consent }) => {
+    const address = role === 'control-plane' && consent === 'remove' ? addressOf(board, node) : undefined;
     return address === undefined ? [] : [{ node, address }];
   });
 }

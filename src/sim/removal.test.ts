@@ -72,6 +72,11 @@ it('all nodes forget their connections to a control plane after it has left, unl
   interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
   interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
   expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((lane) => ({ on: { lane }, ...ofEach, needs: [] })));
+  // Without its member and its machine, only its own kubelet has reported the address.
+  interrupted.machine('cp-1').cut();
+  interrupted.dead = ['cp-1'];
+  settleWorld(interrupted);
+  expect(await forgetting(without('cp-1'), interrupted)).toEqual([]);
   const renamed = await running();
   rename(renamed, 'cp-1', 'cp-9');
   expect(await forgetting(changed('cp-1', { name: 'cp-9' }), renamed)).toEqual([]);
