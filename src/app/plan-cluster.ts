@@ -184,8 +184,6 @@ async function planFrom(loaded: LoadedCluster, source: ArtifactSource, context: 
   let looked = concernedFleet(cluster, context.fleet, context.changed);
   let fleet = looked;
   const look = async (): Promise<Snapshot> => {
-    // A login takes about as long as it takes to find the probes.
-    await Promise.all([...looked.values()].flatMap((host) => host.connectAhead?.(context.signal) ?? []));
     const probes = [...deployProbes(foretold), ...preflightProbes];
     let seen = await observeSettled(probes, { ...context, fleet: looked, controlPlanes });
     const { fleet: all, changed = new Set() } = context;

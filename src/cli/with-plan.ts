@@ -48,7 +48,7 @@ export async function withPlan(
   use: (planned: Planned) => Promise<void>,
 ): Promise<void> {
   await withFleet(context, { file, sudo, onlyLooks: !collect, secrets: true, judgesFile: true, edits }, async ({ loaded, fleet, reach }) => {
-    // The logins run while the planners load.
+    // The logins run while the planners load and find their probes.
     await Promise.all([...concernedFleet(loaded.cluster, fleet, changed).values()].flatMap((host) => host.connectAhead?.(context.interruption.signal) ?? []));
     const plan = planWith ?? (await context.verbs.plan()).planCluster;
     const onProgress = (line: string): void => say(context.terminal, line);
