@@ -27,7 +27,7 @@ const nodeFigures = z.object({
       movedPodsSeconds: z.number(),
       addControlPlaneSeconds: z.number(),
       removeWorkerSeconds: z.number(),
-      stolenPercent: z.object({ addWorker: z.number(), removeControlPlane: z.number() }).optional(),
+      stolenPercent: z.object({ addWorker: z.number(), removeControlPlane: z.number() }),
     }),
   ),
 });
@@ -135,7 +135,7 @@ function nodesText({ rounds }: z.infer<typeof nodeFigures>): readonly [string, .
     String(index + 1),
     ...[each.addWorkerSeconds, each.removeWorkerSeconds, each.addControlPlaneSeconds, each.removeControlPlaneSeconds, each.drainSeconds, each.movedPodsSeconds].map(seconds),
     seconds(each.removeControlPlaneSeconds - each.drainSeconds - each.movedPodsSeconds),
-    each.stolenPercent === undefined ? '' : `${each.stolenPercent.addWorker} %, ${each.stolenPercent.removeControlPlane} %`,
+    `${each.stolenPercent.addWorker} %, ${each.stolenPercent.removeControlPlane} %`,
   ]);
   return [
     'Nodes that join and leave',

@@ -1,29 +1,26 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LedgerItem } from '../facts/ledger/ledger-facts.ts';
 import { isAsBefore, isChangedByOthers } from '../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../plan/plan.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
+import { goal } from '../planners/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Action } from './action.ts';
 import { DRIFTED_EXIT } from './kind.ts';
-import { OURS, OWNER, giveBack, goal, itemAt, put, values, write } from './testing/ledger-steps.ts';
-import { FakeRoot } from './testing/run-compiled.ts';
+import { OURS, OWNER, giveBack, hostForTest, itemAt, put, values, write } from './testing/ledger-steps.ts';
+import type { FakeRoot } from './testing/run-compiled.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 let root: FakeRoot;
-beforeEach(() => {
-  root = new FakeRoot();
-  root.standIn('systemctl', '[ "$1" != is-enabled ] || echo enabled');
-});
-afterEach(() => root.remove());
+beforeEach(() => void (root = hostForTest()));
 
-describe('what is given back', () => {
+describe('giving a machine back', () => {
   const link: Planned<Action> = goal({ kind: 'program', path: '', version: '1', blob: { artifact: 'x', sha256: 'beef', sizeBytes: 4 } });
 
-  it('are bytes, modes and links as they were; what was made is gone; and nothing is left to give', () => {
+  it('restores bytes, modes and links, removes new files, and leaves nothing to do', () => {
     const theirs = put(root.at('etc', 'theirs'), 'theirs');
     chmodSync(theirs, 0o640);
     const program = root.at('bin', 'kubectl');
@@ -48,7 +45,7 @@ describe('what is given back', () => {
   it.each<readonly [what: string, action: (items: readonly LedgerItem[]) => Planned<Action>]>([
     ['given back', giveBack],
     ['stopped', (items) => goal({ kind: 'node-stopped', units: ['kubelet.service'], items, others: [] })],
-  ])('is nothing where one file is something else than the plan saw: nothing is %s', (_what, action) => {
+  ])('fails if a file differs from the plan, and nothing is %s', (_what, action) => {
     root.hidesProcesses();
     const [first, last] = [root.at('etc', 'a'), root.at('etc', 'z')];
     root.run([write(first), write(last)], values);
@@ -59,7 +56,7 @@ describe('what is given back', () => {
     expect([readFileSync(first, 'utf8'), readFileSync(last, 'utf8'), existsSync(root.at('calls'))]).toEqual([OURS, 'somebody was here', false]);
   });
 
-  it('is nothing if a file changes while the units are disabled', () => {
+  it('fails if a file changes while the units are disabled', () => {
     const path = root.at('etc', 'a');
     root.run([write(path)], values);
     const unit: LedgerItem = { path: 'ours.service', what: 'unit', existed: true, backup: '', was: 'disabled inactive', written: [], now: 'enabled inactive', digest: '' };
@@ -69,7 +66,7 @@ describe('what is given back', () => {
     expect(readFileSync(path, 'utf8')).toBe('theirs\n');
   });
 
-  it('is nothing if a file has become a link to the same bytes', () => {
+  it('fails if a file has become a link to the same bytes', () => {
     const path = root.at('etc', 'a');
     root.run([write(path)], values);
     const items = [itemAt(root.ledgerFacts(), path)];
@@ -79,7 +76,7 @@ describe('what is given back', () => {
     expect(itemAt(root.ledgerFacts(), path)).toMatchObject({ now: `link ${root.at('etc', 'b')}`, digest: '' });
   });
 
-  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])('is a file with the name %j, each with its own digest', (name) => {
+  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])('removes a file with the name %j, and keeps the digests of files apart', (name) => {
     const [odd, other] = [root.at('etc', name), root.at('etc', 'a')];
     root.run([write(odd), write(other)], values);
     writeFileSync(other, 'theirs');
@@ -89,7 +86,7 @@ describe('what is given back', () => {
     expect(readdirSync(root.at('etc'))).toEqual(['a']);
   });
 
-  it('is a setting where the kernel has it, and nothing where its module is not loaded', () => {
+  it('restores a kernel setting only if its module is loaded', () => {
     const [there, gone] = [put(root.at('proc/sys/net/there'), '0'), put(root.at('proc/sys/net/bridge/gone'), '0')];
     const set = (path: string) => goal({ kind: 'sysctl', name: path.slice(root.at('proc/sys/').length).replaceAll('/', '.'), value: '1' });
     root.run([set(there), set(gone)]);
@@ -105,7 +102,7 @@ describe('what is given back', () => {
     expect([readFileSync(there, 'utf8').trim(), existsSync(gone)]).toEqual(['0', false]);
   });
 
-  it('is no secret of others: no copy was kept, and that is said', () => {
+  it('reports a secret of other software, which has no copy to restore', () => {
     const path = put(root.at('certs.d', 'hosts.toml'), 'old login');
     chmodSync(path, 0o600);
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
@@ -115,7 +112,7 @@ describe('what is given back', () => {
     expect(stays[0]).toContain(`changed without a copy: ${path} (`);
   });
 
-  it('is a secret of ours as long as it is as it was written; one that others have changed is left and named, and nothing of it is told', () => {
+  it('removes an unchanged secret, names a changed one, and shows the contents of neither', () => {
     const [kept, changed] = [root.at('certs.d', 'a.toml'), root.at('certs.d', 'b.toml')];
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
     const place = (path: string) => goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } });
@@ -135,7 +132,7 @@ describe('what is given back', () => {
     expect([existsSync(kept), readFileSync(changed, 'utf8')]).toEqual([false, 'THEIRS']);
   });
 
-  it('is kept for a person where others have changed it since, beyond this reset and the next', () => {
+  it('keeps the original of a file that other software has changed, also after a second reset', () => {
     const path = put(root.at('etc', 'a'), 'theirs');
     root.run([write(path)], values);
     writeFileSync(path, 'somebody was here');
@@ -151,7 +148,7 @@ describe('what is given back', () => {
     expect([statSync(root.at('state', 'kept')).mode & 0o777, existsSync(root.at('state', 'backup')), root.calls()[1]]).toEqual([0o700, false, 'before the copies go']);
   });
 
-  it('is not what others have changed since: that is said to stay', () => {
+  it('leaves a file that other software has changed, and reports it', () => {
     const path = root.at('etc', 'a');
     root.run([write(path)], values);
     writeFileSync(path, 'somebody was here');
@@ -162,7 +159,7 @@ describe('what is given back', () => {
     expect(stays[0]).toBe(`changed later by other software: ${path} (kubewright leaves them as they are)`);
   });
 
-  it('is no file that kubewright removed, if somebody has written it again since', () => {
+  it('does not restore a removed file that somebody has written again', () => {
     const path = put(root.at('etc', 'a'), 'theirs');
     root.run([goal({ kind: 'absent', path, because: 'it must go', secret: false })]);
     const { items } = decideWhatGoes(root.ledgerFacts());
@@ -171,7 +168,7 @@ describe('what is given back', () => {
     expect(decideWhatGoes(root.ledgerFacts())).toMatchObject({ items: [], keeps: [sha256('theirs')] });
   });
 
-  it('is a directory only as far as it is empty', () => {
+  it('removes only empty directories', () => {
     const path = root.at('etc', 'made', 'file');
     root.run([write(path)], values);
     put(root.at('etc', 'made', 'theirs'), 'x');
@@ -179,7 +176,7 @@ describe('what is given back', () => {
     expect([existsSync(path), existsSync(root.at('etc', 'made', 'theirs'))]).toEqual([false, true]);
   });
 
-  it('are trees: those that were empty are emptied, those that were not there go', () => {
+  it('empties trees that were empty, and removes new ones', () => {
     const [empty, absent] = [root.at('var', 'empty'), root.at('var', 'absent')];
     for (const tree of [empty, absent]) put(`${tree}/pods/x/y`, 'data');
     chmodSync(empty, 0o700);
@@ -198,7 +195,7 @@ describe('what is given back', () => {
     expect([existsSync(`${empty}/pods`), statSync(empty).mode & 0o777, existsSync(absent)]).toEqual([false, 0o755, false]);
   });
 
-  it('are units: ours are disabled before their files go, those of others run again', () => {
+  it('disables kubewright’s units before it removes their files, and restarts other units', () => {
     root.standIn('systemctl');
     const unit = (path: string, was: string): LedgerItem => ({ path, what: 'unit', existed: true, backup: '', was, written: [], now: 'enabled inactive', digest: '' });
     const path = put(root.at('ours.service'), OURS);

@@ -1,22 +1,19 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NO_LEDGER, hasPreflight, isAsBefore, wasFilled } from '../facts/ledger/ledger-facts.ts';
 import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
+import { goal } from '../planners/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
-import { OURS, OWNER, giveBack, goal, itemAt, put, values, write } from './testing/ledger-steps.ts';
-import { FakeRoot } from './testing/run-compiled.ts';
+import { OURS, OWNER, giveBack, hostForTest, itemAt, put, values, write } from './testing/ledger-steps.ts';
+import type { FakeRoot } from './testing/run-compiled.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 let root: FakeRoot;
-beforeEach(() => {
-  root = new FakeRoot();
-  root.standIn('systemctl', '[ "$1" != is-enabled ] || echo enabled');
-});
-afterEach(() => root.remove());
+beforeEach(() => void (root = hostForTest()));
 
 describe('the ground: what a machine was, with the first line of its ledger', () => {
   beforeEach(() => {

@@ -2,15 +2,25 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname } from 'node:path';
+import { onTestFinished } from 'vitest';
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { goal } from '../../planners/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
+import { FakeRoot } from './run-compiled.ts';
 
 export const OWNER = `${userInfo().username}:${execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim()}`;
-export const goal = (action: Action): Planned<Action> => ({ role: 'goal', action });
 export const OURS = 'ours\n';
 export const values = { [sha256(OURS)]: OURS };
+
+/** A host for one test. All its units are enabled. */
+export function hostForTest(): FakeRoot {
+  const root = new FakeRoot();
+  onTestFinished(() => root.remove());
+  root.standIn('systemctl', '[ "$1" != is-enabled ] || echo enabled');
+  return root;
+}
 
 export function put(path: string, text: string): string {
   mkdirSync(dirname(path), { recursive: true });

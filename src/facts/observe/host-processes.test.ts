@@ -69,6 +69,6 @@ it('hosts files that pods have filled do not fill the answer', () => {
   const texts = parseTexts(sectionsOf(answer).get('podhosts') ?? '');
   expect(texts.get(`${root}/pods/0/etc-hosts`)).toBe(`${header}127.0.0.1 localhost\n`);
   expect(texts.has(`${root}/pods/1/etc-hosts`)).toBe(false);
-  expect([...texts.values()].slice(1).every((text) => text.length === header.length + 60_000)).toBe(true);
+  expect(new Set([...texts.values()].slice(1).map(({ length }) => length))).toEqual(new Set([header.length + 60_000]));
   expect(answer.length).toBeLessThan(3_000_000);
 });

@@ -84,7 +84,7 @@ const LINKS = `[ "$#" = 0 ] || {
   done
 }`;
 
-/** The shell's `read` takes one byte at a time, and the kernel answers only the first read of a number. */
+/** Uses `cat`, because the `read` of dash would get only the first digit of a kernel setting. */
 function sysctlShell(name: string): string {
   const path = quote(`/proc/sys/${name.replaceAll('.', '/')}`);
   return `[ -r ${path} ] && printf '%s|%s\\n' ${quote(name)} "$(exec cat ${path})"`;

@@ -68,8 +68,8 @@ export const isLeftOut = (answer: Departure): answer is LeftOut => 'leftOut' in 
 const aliveKey = (node: string) => clusterKey(`why ${node} is alive`, (cluster) => whyAlive(cluster, node) ?? '', String);
 const drainedKey = (node: string) => clusterKey(`${node} is drained`, ({ nodes }) => nodes[node] !== undefined && isDrained(nodes[node]), String);
 const addressKey = (node: string) => clusterKey(`address of ${node}`, ({ nodes }) => nodes[node]?.internalIPs[0] ?? '', String);
-const departedKey = (node: string) => clusterKey(`address of the replaced machine of ${node}`, (cluster) => departedOf(cluster)[node] ?? '', String);
-const replacedKey = (node: string) => clusterKey(`address of the machine whose name ${node} went to another`, (cluster) => replacedAddress(cluster, node) ?? '', String);
+const departedKey = (node: string) => clusterKey(`address of the departed machine of ${node}`, (cluster) => departedOf(cluster)[node] ?? '', String);
+const replacedKey = (node: string) => clusterKey(`address of the replaced machine of ${node}`, (cluster) => replacedAddress(cluster, node) ?? '', String);
 const silentKey = (node: string) => clusterKey(`the kubelet of ${node} is silent`, ({ nodes }) => nodes[node]?.isSilent === true, String);
 const memberKey = (node: string) =>
   clusterKey(
