@@ -9,6 +9,7 @@ import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
 import { cachedKubectl, kubectl } from './operator-kubectl.ts';
 import type { OperatorKubectl } from './operator-kubectl.ts';
+import { PROBE_RESOURCES } from './probe-pods.ts';
 import { clearLab, raiseLab, writeClusterFile } from './test-lab.ts';
 import type { Machine, TestLab } from './test-lab.ts';
 
@@ -132,6 +133,7 @@ function objects(node: string, version: KnownVersion, moreArguments: readonly st
         image,
         args: ['netexec', `--http-port=${PORT}`, '--udp-port=-1', `--delay-shutdown=${SERVES_ON_SECONDS}`],
         readinessProbe: { httpGet: { path: '/', port: PORT }, periodSeconds: 1 },
+        resources: PROBE_RESOURCES,
       },
     ],
   };
@@ -144,6 +146,7 @@ function objects(node: string, version: KnownVersion, moreArguments: readonly st
         image,
         command: [`${FOLDER}/client`, `web.${NAMESPACE}.svc.cluster.local`, `http://web.${NAMESPACE}.svc.cluster.local./`, ...moreArguments],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
+        resources: PROBE_RESOURCES,
       },
     ],
     volumes: [{ name: 'client', hostPath: { path: FOLDER } }],

@@ -12,6 +12,9 @@ export const PROBE_PORT = 8080;
 const LABELS = { app: NAME };
 const ANSWER_SECONDS = 5;
 
+/** A pod without a request gets 2 shares of the processor, next to 800 of a control plane. On a busy host it then needs seconds to answer, which looks like a fault of the cluster. */
+export const PROBE_RESOURCES = { requests: { cpu: '100m' } };
+
 /** A service that leads each pod to the one on its own node, so that only the name can fail. */
 const serviceNamed = (name: string): object => ({
   apiVersion: 'v1',
@@ -25,7 +28,15 @@ function manifest(image: string): string {
   const spec = {
     tolerations: [{ operator: 'Exists' }],
     terminationGracePeriodSeconds: 0,
-    containers: [{ name: NAME, image, args: ['netexec', `--http-port=${PROBE_PORT}`, '--udp-port=-1'], readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 } }],
+    containers: [
+      {
+        name: NAME,
+        image,
+        args: ['netexec', `--http-port=${PROBE_PORT}`, '--udp-port=-1'],
+        readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 },
+        resources: PROBE_RESOURCES,
+      },
+    ],
   };
   const items = [
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: PROBE_NAMESPACE } },
