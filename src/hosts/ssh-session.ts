@@ -1,6 +1,5 @@
 import type { ChildProcessByStdio } from 'node:child_process';
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 import { AppError } from '../errors/app-error.ts';
 import { childEnvironment } from '../process/child-environment.ts';
@@ -157,13 +156,12 @@ export class SshSession implements AsyncDisposable {
     }
   }
 
-  /** Resolves when more data can be written, or at once if the command no longer reads. */
+  /** Resolves when ssh has all the bytes, so that their memory can be used again, or when the command no longer reads. */
   async write(bytes: Uint8Array): Promise<void> {
     const { stdin } = this.#child;
     if (!stdin.writable) return;
     this.#meter.sent(bytes.length);
-    if (stdin.write(bytes)) return;
-    await Promise.race([once(stdin, 'drain').catch(() => undefined), this.#end.catch(() => undefined)]);
+    await Promise.race([new Promise((written) => stdin.write(bytes, written)), this.#end.catch(() => undefined)]);
   }
 
   /** Whether the command still reads its input. */

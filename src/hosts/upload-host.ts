@@ -1,5 +1,4 @@
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import type { Contact, Exchange } from './contact.ts';
 import { contactAgain, contactSurely } from './contact.ts';
@@ -158,7 +157,7 @@ async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, sess
   const tell = (): void => onProgress?.(sent.bytes, sent.bytes + left);
   watch.goesOn(left > 0 ? 0 : STORE_MS);
   tell();
-  for await (const chunk of createReadStream(path, { start, highWaterMark: CHUNK_BYTES }) as AsyncIterable<Buffer>) {
+  for await (const chunk of chunksOf(path, start)) {
     if (signal.aborted || !session.isOpen) break;
     await session.write(chunk);
     left -= chunk.length;
@@ -169,6 +168,22 @@ async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, sess
   const isWhole = left === 0 || signal.aborted || !session.isOpen;
   session.endInput();
   return isWhole;
+}
+
+/** Each chunk replaces the one before it in memory. With a new buffer for each, most of the work of an upload would be garbage collection. */
+async function* chunksOf(path: string, start: number): AsyncGenerator<Buffer> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  const file = await open(path);
+  try {
+    for (let position = start; ;) {
+      const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, position);
+      if (bytesRead === 0) return;
+      position += bytesRead;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await file.close();
+  }
 }
 
 async function checkLocal(blob: Blob): Promise<void> {
