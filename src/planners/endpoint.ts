@@ -37,6 +37,14 @@ export function planProxy(scene: Scene, context: NodeContext, caFrom: readonly N
   });
 }
 
+/** Drafts the proxies of existing nodes. A drain needs a free control plane, so these go first. The workers then update theirs while the pods move. */
+export function planMemberProxies(scene: Scene, members: readonly NodeContext[], { hasDrains }: { readonly hasDrains: boolean }): void {
+  const first = hasDrains ? members.filter(({ node }) => node.role === 'control-plane') : [];
+  for (const context of first) planProxy(scene, context, []);
+  const needs = after(...first.map(({ node }) => proxyStep(node.name)).filter((step) => scene.board.has(step)));
+  for (const context of members) if (!first.includes(context)) planProxy(scene, context, needs);
+}
+
 export const tidyStep = (node: string): string => `${node}/tidy`;
 
 /**

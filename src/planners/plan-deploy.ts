@@ -26,7 +26,7 @@ import { checkQuorum, expectedMembers } from './check-quorum.ts';
 import { departureWarnings } from './departure-warnings.ts';
 import { DEPARTED_STEP, planDeparted } from './plan-departed.ts';
 import type { DraftBoard, Drafted, RefusedStep } from './draft-board.ts';
-import { planProxy, planTidy, proxyStep, tidyStep } from './endpoint.ts';
+import { planMemberProxies, planProxy, planTidy, proxyStep, tidyStep } from './endpoint.ts';
 import { formerServers, planForgottenConnections } from './forget-connections.ts';
 import type { FormerServer } from './forget-connections.ts';
 import { CA_STEP, PKI_STEP, TOKEN_STEP, initStep, planAuthority, planInit, planSecrets } from './init.ts';
@@ -277,7 +277,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   // Steps that use the API need the endpoint on the control plane where they run.
   const api = [...inits, ...namesOf([...begun, ...standing.members].filter(isControlPlane)).map(proxyStep)];
   if (begun.length + standing.joining.length + rejoins.length > 0) planAuthority(scene, begun[0]);
-  for (const context of standing.members) planProxy(scene, context, []);
+  planMemberProxies(scene, standing.members, { hasDrains: leaving.forGood.length > 0 });
   for (const context of standing.members) planMending(scene, context);
   for (const context of begun) planBegun(scene, context, api);
   planKubeProxy(scene, hosts, after(...api));

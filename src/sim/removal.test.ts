@@ -53,12 +53,12 @@ describe.each<readonly [what: string, ...names: string[]]>([
   });
 });
 
-it('all proxies forget a control plane at the same time, each in one step, before its API server stops', async () => {
+it('all proxies forget a control plane in one step each, those of control planes first, before its API server stops', async () => {
   const { steps } = (await planOn(await running(), loadedOf(without('cp-1')))).plan;
   const needsOf = (id: string) => steps.find((step) => step.id === id)?.needs.map(({ step }) => step);
   const proxies = ['cp-2/proxy', 'cp-3/proxy', 'w-1/proxy'];
   expect(steps.filter(({ id }) => id.endsWith('/prepare'))).toEqual([]);
-  expect(proxies.map(needsOf)).toEqual([[], [], []]);
+  expect(proxies.map(needsOf)).toEqual([[], [], ['cp-2/proxy', 'cp-3/proxy']]);
   expect(needsOf('cp-1/drain')).toEqual([]);
   expect(needsOf('cp-1/retire')).toEqual(expect.arrayContaining(proxies));
 });
