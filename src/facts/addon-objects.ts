@@ -7,7 +7,8 @@ export const ADDON_OBJECTS = {
     ...['configmap/kube-flannel-cfg', 'daemonset/kube-flannel-ds'],
   ],
   'kube-system': [
-    ...['deployment/coredns', 'deployment/metrics-server', 'service/metrics-server', 'serviceaccount/metrics-server', 'poddisruptionbudget/metrics-server'],
+    ...['deployment/coredns', 'daemonset/kube-proxy'],
+    ...['deployment/metrics-server', 'service/metrics-server', 'serviceaccount/metrics-server', 'poddisruptionbudget/metrics-server'],
     ...['rolebinding/metrics-server-auth-reader', 'clusterrole/system:aggregated-metrics-reader', 'clusterrole/system:metrics-server'],
     ...['clusterrolebinding/metrics-server:system:auth-delegator', 'clusterrolebinding/system:metrics-server', 'apiservice/v1beta1.metrics.k8s.io'],
     ...['daemonset', 'configmap', 'serviceaccount', 'clusterrole', 'clusterrolebinding'].map((kind) => `${kind}/kube-router-netpol`),

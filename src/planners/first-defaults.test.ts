@@ -7,6 +7,7 @@ import type { Snapshot } from '../facts/snapshot.ts';
 import { foreign } from '../model/foreign.ts';
 import { API_SERVER_DIR } from '../shell/remote-paths.ts';
 import { COREDNS_WORKLOAD, coreDnsObjects } from './addons/coredns.ts';
+import { FLANNEL_WORKLOAD, flannelObjects } from './addons/flannel.ts';
 import { METRICS_SERVER_WORKLOAD, metricsServerObjects } from './addons/metrics-server.ts';
 import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
 import { digestOf } from './addons/objects-action.ts';
@@ -17,6 +18,8 @@ import { livingSnapshot, neverJoined, withCluster, withHost } from './testing/li
 import { sha256 } from '../util/sha256.ts';
 
 const cluster = clusterOf(plainEntry);
+
+const KUBE_PROXY = 'kube-system/DaemonSet/kube-proxy';
 
 const OPEN_MODES: Readonly<Record<string, string>> = {
   [ETCD_DATA]: '755',
@@ -50,9 +53,13 @@ function olderCluster(): Snapshot {
     const flags = { apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined };
     const { release } = inputFor(cluster, bareMachines(cluster));
     const defaults = { isSingleNode: false, defaults: 1 } as const;
-    const applied = { [METRICS_SERVER_WORKLOAD]: metricsServerObjects(release, defaults), [COREDNS_WORKLOAD]: coreDnsObjects(defaults) };
+    const applied = {
+      [METRICS_SERVER_WORKLOAD]: metricsServerObjects(release, defaults),
+      [COREDNS_WORKLOAD]: coreDnsObjects(defaults),
+      [FLANNEL_WORKLOAD]: flannelObjects(cluster.wide, release, 1),
+    };
     const marked = Object.entries(applied).map(([name, objects]) => [name, { ...workloads[name]!, annotations: { [APPLIED_ANNOTATION]: digestOf(objects) } }] as const);
-    const older = { ...workloads, ...Object.fromEntries(marked) };
+    const older = { ...workloads, ...Object.fromEntries(marked), [KUBE_PROXY]: { ...workloads[KUBE_PROXY]!, annotations: {} } };
     return {
       workloads: Object.fromEntries(Object.entries(older).filter(([name]) => name !== POLICY_WORKLOAD)),
       configMaps: {
@@ -85,6 +92,18 @@ const isHardening = (action: string): boolean => action.includes(API_SERVER_DIR)
 
 it('changes no file and no mode of a running cluster with the first defaults', () =>
   expect(actionsOf(olderCluster()).filter((action) => !action.includes(': objects'))).toEqual([]));
+
+it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
+  expect(actionsOf(olderCluster()).filter((action) => action.startsWith('cluster/network'))).toEqual([]);
+  const { release } = inputFor(cluster, bareMachines(cluster));
+  expect(flannelObjects(cluster.wide, release, 2).at(-1)).toMatchObject({
+    spec: {
+      template: {
+        spec: { initContainers: [{ name: 'install-cni-plugin' }, { name: 'install-cni' }], containers: [{ args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'] }] },
+      },
+    },
+  });
+});
 
 it('joins a control plane to such a cluster as the others have joined', () => {
   const joining = actionsOf(neverJoined(olderCluster(), cluster, 'cp-3'));

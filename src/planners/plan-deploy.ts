@@ -59,7 +59,6 @@ import type { IsContent, Scene } from './scene.ts';
 import { joinStateOf, laneOfNode, traitProbes } from './scene.ts';
 import type { DeployPlan } from './step-types.ts';
 import { after, finished } from './step-types.ts';
-import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
 import { upgradeProbe } from '../actions/kinds/kubeadm-upgraded.ts';
 import type { Start } from './decide-start.ts';
 import { decideStart } from './decide-start.ts';
@@ -314,7 +313,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
     ...names.flatMap((name) => [...mendSteps(name), joinStep(name), proveStep(name)]),
     ...[...leaving.dead, ...leaving.forGood].map(({ node }) => forgetStep(node)),
   ];
-  planSettled(scene, names, after(...settled), upgrading === undefined ? [] : [KUBEADM_ADDONS['kube-proxy'].workload]);
+  planSettled(scene, names, after(...settled), { isUpgrade: upgrading !== undefined });
   planRestored(scene, concerned.filter(isControlPlane), [...settled, ...names.map(certificateStep), READY_STEP]);
   planRevocation(scene, [...(begun.length === 0 ? [TOKEN_STEP] : inits), ...names.map(joinStep)]);
 }

@@ -28,3 +28,11 @@ it('kubeadm gets a patch that keeps the replicas of CoreDNS on different nodes',
   expect(sent).toContain(`directory: ${directory}`);
   expect(sent).toContain('topologySpreadConstraints');
 });
+
+it('kube-proxy gets its processor share back before its new pods reach all nodes', async () => {
+  const { texts, step } = await planned('1.37.2');
+  const { shell, inputs } = kindOf(step.actions[0]!.action).script();
+  expect(shell).toMatch(/phase addon kube-proxy .*\n.* patch daemonset\/kube-proxy .*\n[^]*rollout status daemonset\/kube-proxy/);
+  expect(Object.entries(texts).findLast(([digest]) => JSON.stringify(inputs.at(-1)).includes(digest))?.[1]).toContain('cpu: 100m');
+  expect(step.actions.at(-1)?.action).toMatchObject({ kind: 'objects', witness: 'kube-system/DaemonSet/kube-proxy' });
+});

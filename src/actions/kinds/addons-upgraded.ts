@@ -21,6 +21,8 @@ export interface AddonsUpgradedAction {
   readonly config: Content;
   /** A strategic patch for the Deployment of CoreDNS, which kubeadm replaces as a whole. */
   readonly corednsPatch: Content;
+  /** A strategic patch for the DaemonSet of kube-proxy. kubeadm takes none for it, so it follows at once, before the new pods reach a second node. */
+  readonly kubeProxyPatch?: Content;
 }
 
 /** The node's own patches and the one for CoreDNS. */
@@ -52,7 +54,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     return fact.value.length === 0 ? 'done' : 'absent';
   },
   lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
-  script: ({ images, config, corednsPatch }) => ({
+  script: ({ images, config, corednsPatch, kubeProxyPatch }) => ({
     shell: [
       `rm -rf ${ADDON_PATCHES}; cp -R ${CONFIG_DIR}/patches ${ADDON_PATCHES}`,
       `cat ${inputWords(corednsPatch)} > ${ADDON_PATCHES}/corednsdeployment9+strategic.yaml`,
@@ -60,6 +62,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       `${CLEAN_ENVIRONMENT} ${PHASE} coredns --config "$KW_IN/kubeadm.yaml"`,
       AWAIT_COREDNS,
       `${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`,
+      ...(kubeProxyPatch === undefined ? [] : [`cat ${inputWords(kubeProxyPatch)} | ${kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin')}`]),
       AWAIT_KUBE_PROXY,
       `rm -rf ${ADDON_PATCHES}`,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
@@ -67,7 +70,7 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
         ([workload, image]) => `[ "$(${imageOf(workload)})" = ${quote(image)} ] || { echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
       ),
     ].join('\n'),
-    inputs: [...inputsOf(config), ...inputsOf(corednsPatch)],
+    inputs: [...inputsOf(config), ...inputsOf(corednsPatch), ...inputsOf(kubeProxyPatch ?? [])],
   }),
   // kubeadm replaces the whole object, so kubewright's annotation on it is lost.
   predict: ({ images }, view) =>

@@ -61,7 +61,7 @@ const names = fc.subarray(['cni0', 'flannel.1', 'KUBE-FORWARD', 'ip/nat']);
 
 const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> } = {
   absent: fc.record({ path, because: word, secret: fc.boolean() }),
-  'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, corednsPatch: content, nodeCount: fc.nat(9) }),
+  'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, corednsPatch: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'api-serving': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), server: word }),

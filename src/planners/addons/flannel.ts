@@ -1,5 +1,6 @@
 import type { Release } from '../../catalogue/release.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
+import type { DefaultsVersion } from '../../model/defaults-version.ts';
 import { sharedDocument, sharedJson, text } from '../../model/scope.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 
@@ -16,7 +17,7 @@ const CNI_CONFIG = sharedDocument({
 });
 
 /** flannel with vxlan, as in its own documentation for Kubernetes. The last document is the DaemonSet. */
-export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release): readonly SharedDocument[] {
+export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release, defaults: DefaultsVersion): readonly SharedDocument[] {
   const metadata = { name: 'flannel', namespace: NAMESPACE } as const;
   const rbac = 'rbac.authorization.k8s.io';
   return [
@@ -48,7 +49,7 @@ export function flannelObjects({ network, endpoint }: ClusterWide, { images }: R
         'net-conf.json': sharedJson(sharedDocument({ Network: network.podCIDR, EnableNFTables: false, Backend: { Type: 'vxlan' } })),
       },
     }),
-    daemonSet(images, endpoint),
+    daemonSet(images, endpoint, defaults),
   ];
 }
 
@@ -92,7 +93,34 @@ function initContainers(images: Release['images']) {
   ] as const;
 }
 
-function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint']): SharedDocument {
+/**
+ * Does the work of the init containers, right after flanneld has started. The kubelet needs over a second to continue after each init container. The configuration also makes the
+ * node Ready, and pods that start before flanneld fail their first try. A container of a DaemonSet may not end, so it then sleeps.
+ */
+function installer(images: Release['images']) {
+  return {
+    name: 'install-cni',
+    image: images['flannel-cni-plugin'],
+    imagePullPolicy: 'IfNotPresent',
+    command: [
+      'sh',
+      '-ec',
+      "cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; trap 'exit 0' TERM; sleep 2147483647 & wait",
+    ],
+    resources: { requests: { cpu: '50m' } },
+    volumeMounts: [
+      { name: 'cni-plugin', mountPath: '/opt/cni/bin' },
+      { name: 'cni', mountPath: '/etc/cni/net.d' },
+      { name: 'flannel-cfg', mountPath: '/etc/kube-flannel/' },
+    ],
+  } as const;
+}
+
+/** By default, flanneld starts iptables for each of its rules every 5 s, to see whether the rule is still there. kube-proxy checks its own every 30 s. */
+const RARER_CHECKS = '--iptables-resync=30';
+
+function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'], defaults: DefaultsVersion): SharedDocument {
+  const isRecent = defaults >= 3;
   const labels = { app: 'flannel' } as const;
   const hostPath = <const N extends string, const P extends string>(name: N, path: P) => ({ name, hostPath: { path } }) as const;
   return sharedDocument({
@@ -108,7 +136,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'])
           priorityClassName: 'system-node-critical',
           serviceAccountName: 'flannel',
           tolerations: [{ operator: 'Exists', effect: 'NoSchedule' }],
-          initContainers: initContainers(images),
+          ...(!isRecent && { initContainers: initContainers(images) }),
           containers: [
             {
               name: 'kube-flannel',
@@ -116,7 +144,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'])
               imagePullPolicy: 'IfNotPresent',
               command: ['/opt/bin/flanneld'],
               // The node's own address, not that of its default route. Machines with several networks would announce the wrong one.
-              args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'],
+              args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)', ...(isRecent ? ([RARER_CHECKS] as const) : [])],
               resources: { requests: { cpu: '100m', memory: '50Mi' } },
               securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
               env: environment(endpoint),
@@ -126,6 +154,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'])
                 { name: 'xtables-lock', mountPath: '/run/xtables.lock' },
               ],
             },
+            ...(isRecent ? [installer(images)] : []),
           ],
           volumes: [
             hostPath('run', '/run/flannel'),

@@ -5,6 +5,7 @@ import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { coreDnsObjects } from './coredns.ts';
 import { flannelObjects } from './flannel.ts';
 import { isWithin } from './is-within.ts';
+import { kubeProxyChanges } from './kube-proxy-share.ts';
 import { METRICS_SERVER_COMPANIONS, metricsServerObjects } from './metrics-server.ts';
 import { policyObjects } from './policy-objects.ts';
 
@@ -41,7 +42,8 @@ it('every object of an add-on is looked at', () => {
   const { wide } = clusterOf(plainEntry);
   const names = releases.flatMap((release) =>
     [
-      flannelObjects(wide, release),
+      flannelObjects(wide, release, 3),
+      kubeProxyChanges({ wide, defaults: 3 }),
       policyObjects(wide, release),
       metricsServerObjects(release, { isSingleNode: false, defaults: 2 }),
       coreDnsObjects({ isSingleNode: false, defaults: 2 }),

@@ -1,6 +1,7 @@
 import { APPLIED_ANNOTATION, APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
 import type { Action } from '../../actions/action.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
@@ -12,6 +13,7 @@ import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
 import { COREDNS_WORKLOAD, coreDnsObjects } from './coredns.ts';
 import { FLANNEL_WORKLOAD, flannelObjects } from './flannel.ts';
+import { kubeProxyChanges, kubeProxyShare } from './kube-proxy-share.ts';
 import { KUBE_PROXY_STEP, coreDnsGoal } from './plan-kubeadm-addons.ts';
 import { digestOf, objectsAction } from './objects-action.ts';
 import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
@@ -56,7 +58,14 @@ export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: r
   const isSingleNode = isSingle(nodes);
   const add = (id: string, title: string, ...actions: readonly Planned<Action>[]): boolean => board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions });
   add(DNS_STEP, 'record the settings, and spread CoreDNS over the nodes', appliedSettingsAction(scene), coreDnsGoal(scene), coreDnsSpread(scene, nodes));
-  if (wide.network.plugin === 'flannel') add(NETWORK_STEP, 'install the pod network', objectsAction(scene, 'flannel', flannelObjects(wide, release), FLANNEL_WORKLOAD));
+  if (wide.network.plugin === 'flannel')
+    board.add({
+      id: NETWORK_STEP,
+      title: 'install the pod network',
+      on: { anyOf: CONTROL_PLANES },
+      needs: [...needs, ...after(KUBE_PROXY_STEP)],
+      actions: [...kubeProxyShare(scene), objectsAction(scene, 'flannel', flannelObjects(wide, release, scene.defaults), FLANNEL_WORKLOAD)],
+    });
   if (wide.metricsServer)
     add(
       METRICS_STEP,
@@ -70,12 +79,13 @@ export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: r
 
 /**
  * Drafts the last step, which waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not
- * wait. `upgraded`: more workloads whose pods this run replaces.
+ * wait.
  */
-export function planSettled(scene: Scene, nodes: readonly string[], joins: readonly Need[], upgraded: readonly string[] = []): void {
+export function planSettled(scene: Scene, nodes: readonly string[], joins: readonly Need[], { isUpgrade = false } = {}): void {
   const { wide, board } = scene;
   if (wide.network.plugin === 'none') return;
-  const workloads = [...upgraded, FLANNEL_WORKLOAD, ...policyWorkloads(scene), COREDNS_WORKLOAD, ...(wide.metricsServer ? [METRICS_SERVER_WORKLOAD] : [])];
+  const kubeProxy = isUpgrade || kubeProxyChanges(scene).length > 0 ? [KUBEADM_ADDONS['kube-proxy'].workload] : [];
+  const workloads = [...kubeProxy, FLANNEL_WORKLOAD, ...policyWorkloads(scene), COREDNS_WORKLOAD, ...(wide.metricsServer ? [METRICS_SERVER_WORKLOAD] : [])];
   board.add({
     id: READY_STEP,
     title: 'wait for the nodes and the add-ons',

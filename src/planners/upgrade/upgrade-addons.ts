@@ -4,6 +4,7 @@ import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../addons/coredns.ts';
+import { kubeProxyChanges, kubeProxyShare } from '../addons/kube-proxy-share.ts';
 import { coreDnsChanges, coreDnsSpread } from '../addons/plan-addons.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
@@ -22,21 +23,24 @@ const workloadsKey = clusterKey(
 
 const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(ADDON_PATCHES) } } });
 
-/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces CoreDNS as a whole, so it gets kubewright's changes as a patch. */
+/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces each as a whole, so they get kubewright's changes as patches. */
 export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
   const { board, release } = scene;
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
   const present = board.read(undefined, workloadsKey) ?? [];
   const wanted = Object.fromEntries(Object.entries(images).filter(([name]) => present.includes(name)));
   const corednsPatch = board.texts.contentOf(sharedText(...coreDnsChanges(scene, contexts)));
+  const ofProxy = kubeProxyChanges(scene);
+  const patches = { corednsPatch, ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }) };
   turns.add({
     id: 'cluster/upgrade-addons',
     title: `upgrade ${differences(scene, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
     on: { anyOf: CONTROL_PLANES },
     gates,
     actions: [
-      goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), corednsPatch }),
+      goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), ...patches }),
       coreDnsSpread(scene, contexts),
+      ...kubeProxyShare(scene),
     ],
   });
 }
