@@ -11,6 +11,7 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
 import type { NodeFact } from '../facts/cluster-facts.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
+import type { Snapshot } from '../facts/snapshot.ts';
 import { laneId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
@@ -125,14 +126,26 @@ describe('the old machine of a replaced node acts as that node', () => {
     return world;
   }
 
+  const withOldAddress = (snapshot: Snapshot): Snapshot =>
+    withCluster(snapshot, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, internalIPs: reportedIn('address', ['10.0.0.21']) } } }));
+
+  it('if that machine is off again, the node can be declared dead', async () => {
+    const world = await replaced();
+    for (const machine of ['w-1', 'former w-1']) world.machine(machine).cut();
+    settleWorld(world);
+    world.dead = ['w-1'];
+    const { snapshot } = await planOn(world, without('w-1'));
+    const { unsupported, removals } = planDeploy({ ...inputFor(without('w-1').cluster, withOldAddress(snapshot)), dead: new Set(['w-1']) });
+    expect({ unsupported, removals }).toMatchObject({ unsupported: [], removals: [{ node: 'w-1', consent: 'dead', abandoned: '10.0.0.21' }] });
+  });
+
   it.each([
     ['stays', wanted],
     ['leaves', without('w-1')],
   ])('plan names it, and cleans no machine, if the node %s', async (_what, { cluster }) => {
     const world = await replaced();
     const { snapshot } = await planOn(world, wanted);
-    const taken = withCluster(snapshot, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, internalIPs: reportedIn('address', ['10.0.0.21']) } } }));
-    const { unsupported, removals } = planDeploy(inputFor(cluster, taken));
+    const { unsupported, removals } = planDeploy(inputFor(cluster, withOldAddress(snapshot)));
     expect(removals).toEqual([]);
     expect(unsupported).toEqual([{ where: 'node w-1', why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string }]);
   });

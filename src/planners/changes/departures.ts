@@ -93,14 +93,14 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
   });
   const isDead = context.dead.has(node);
   const address = addressOf(board, node);
-  // The removal would clean the old machine, and leave the new one as it is.
-  if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (hostTraces(board.reading(lane)) === 'unknown') {
     if (!isDead) return refuse('its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back', `--dead ${node}`);
     const alive = board.read(undefined, aliveKey(node));
     if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
     return { node, role, lane, isDown: true, abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
   }
+  // The removal would clean the old machine, and leave the new one as it is.
+  if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
   const why = whyNotNode(board, { node, lane }, context);
   return why === undefined ? { node, role, lane, ...healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
