@@ -87,6 +87,14 @@ describe('a node that is stopped', () => {
     expect(readdirSync(root.at('run/netns'))).toEqual(['cni-b']);
   });
 
+  it('loses the network namespace of a pod that starts while the kubelet stops', () => {
+    put(`${TASKS_DIR}/k8s.io/x/config.json`, sandbox('cni-late'));
+    mkdirSync(root.at('run/netns'), { recursive: true });
+    root.standIn('systemctl', `[ "$*" != 'stop kubelet.service' ] || touch ${root.at('run/netns/cni-late')}`);
+    expect(stop().exitCode).toBe(0);
+    expect(callsOf('umount')).toEqual(['umount /run/netns/cni-late']);
+  });
+
   const BOTH_TREES = [RUNTIME_TREE, { ...RUNTIME_TREE, path: '/var/lib/containerd' }];
 
   it.each([

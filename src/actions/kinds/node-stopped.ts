@@ -97,12 +97,12 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       asPlanned(givenBack),
       CONTAINERS_SHELL,
       ...(givenBack.some(holdsContainers) ? [noMoreOf(others)] : []),
-      // Reads the names while there are still pods.
-      NETWORKS,
-      'networks=$(kw_networks)',
       // A unit may already be gone, if this run continues one that died.
       `stop() { systemctl stop "$1" 2>/dev/null || ! systemctl is-active -q "$1"; }`,
       command('stop', first),
+      // Reads the names while there are still pods, but the kubelet starts no more.
+      NETWORKS,
+      'networks=$(kw_networks)',
       removePods(givenBack),
       ...later.map((unit) => command('stop', unit)),
       // Containers keep running when containerd or the kubelet stops.
