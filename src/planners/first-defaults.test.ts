@@ -11,6 +11,8 @@ import { FLANNEL_WORKLOAD, flannelObjects } from './addons/flannel.ts';
 import { METRICS_SERVER_WORKLOAD, metricsServerObjects } from './addons/metrics-server.ts';
 import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
 import { digestOf } from './addons/objects-action.ts';
+import { defaultsOfCluster } from './changes/cluster-record.ts';
+import { DraftBoard } from './draft-board.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
 import { bareMachines, inputFor } from './testing/deploy-input.ts';
@@ -96,13 +98,25 @@ it('changes no file and no mode of a running cluster with the first defaults', (
 it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
   expect(actionsOf(olderCluster()).filter((action) => action.startsWith('cluster/network'))).toEqual([]);
   const { release } = inputFor(cluster, bareMachines(cluster));
-  expect(flannelObjects(cluster.wide, release, 2).at(-1)).toMatchObject({
+  expect(flannelObjects(cluster.wide, release, 3).at(-1)).toMatchObject({
     spec: {
       template: {
         spec: { initContainers: [{ name: 'install-cni-plugin' }, { name: 'install-cni' }], containers: [{ args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'] }] },
       },
     },
   });
+});
+
+it.each([
+  [undefined, 4],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":2}', 3],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":9}', 4],
+])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
+  const recorded = withCluster(livingSnapshot(cluster), ({ configMaps }) => ({
+    configMaps: { ...configMaps, 'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) } },
+  }));
+  expect(defaultsOfCluster(new DraftBoard(recorded))).toBe(defaults);
 });
 
 it('joins a control plane to such a cluster as the others have joined', () => {

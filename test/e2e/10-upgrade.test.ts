@@ -39,7 +39,7 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
   /** Pods that no upgrade replaces, and how often their containers have started again. */
   const stayingPods = async (): Promise<readonly string[]> => {
     const { items } = await kubectlJson<Pods>(operator, 'get', 'pods', '--namespace', 'kube-flannel');
-    return items.map(({ metadata, status }) => `${metadata.name} ${metadata.uid} ${String(status.containerStatuses?.[0]?.restartCount)}`).sort();
+    return items.map(({ metadata, status }) => `${metadata.name} ${metadata.uid} ${String(status.containerStatuses?.map(({ restartCount }) => restartCount))}`).sort();
   };
 
   beforeAll(() => mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, '--source', 'go']), BUILT_WITHIN_MS);

@@ -120,7 +120,7 @@ function installer(images: Release['images']) {
 const RARER_CHECKS = '--iptables-resync=30';
 
 function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'], defaults: DefaultsVersion): SharedDocument {
-  const isRecent = defaults >= 3;
+  const isRecent = defaults >= 4;
   const labels = { app: 'flannel' } as const;
   const hostPath = <const N extends string, const P extends string>(name: N, path: P) => ({ name, hostPath: { path } }) as const;
   return sharedDocument({

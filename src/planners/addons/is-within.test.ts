@@ -42,8 +42,8 @@ it('every object of an add-on is looked at', () => {
   const { wide } = clusterOf(plainEntry);
   const names = releases.flatMap((release) =>
     [
-      flannelObjects(wide, release, 3),
-      kubeProxyChanges({ wide, defaults: 3 }),
+      flannelObjects(wide, release, 4),
+      kubeProxyChanges({ wide, defaults: 4 }),
       policyObjects(wide, release),
       metricsServerObjects(release, { isSingleNode: false, defaults: 2 }),
       coreDnsObjects({ isSingleNode: false, defaults: 2 }),

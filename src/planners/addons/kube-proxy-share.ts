@@ -22,7 +22,7 @@ const REQUEST = sharedDocument({
  * kube-proxy may not exist.
  */
 export function kubeProxyChanges({ wide, defaults }: Pick<Scene, 'wide' | 'defaults'>): readonly SharedDocument[] {
-  return defaults >= 3 && wide.network.plugin !== 'none' ? [REQUEST] : [];
+  return defaults >= 4 && wide.network.plugin !== 'none' ? [REQUEST] : [];
 }
 
 /** The goal that applies these changes, if there are any. */

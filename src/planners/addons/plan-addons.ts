@@ -64,7 +64,7 @@ export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: r
       title: 'install the pod network',
       on: { anyOf: CONTROL_PLANES },
       needs: [...needs, ...after(KUBE_PROXY_STEP)],
-      actions: [...kubeProxyShare(scene), objectsAction(scene, 'flannel', flannelObjects(wide, release, scene.defaults), FLANNEL_WORKLOAD)],
+      actions: [objectsAction(scene, 'flannel', flannelObjects(wide, release, scene.defaults), FLANNEL_WORKLOAD), ...kubeProxyShare(scene)],
     });
   if (wide.metricsServer)
     add(

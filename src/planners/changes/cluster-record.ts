@@ -1,7 +1,7 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { DefaultsVersion } from '../../model/defaults-version.ts';
-import { NEWEST_DEFAULTS, defaultsVersionOf } from '../../model/defaults-version.ts';
+import { ENCRYPTING_DEFAULTS, defaultsVersionOf } from '../../model/defaults-version.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { versionOfFlags } from '../documents/default-flags.ts';
@@ -80,5 +80,5 @@ export function defaultsOfCluster(board: DraftBoard): DefaultsVersion {
   const ofFlags = versionOfFlags(heldFlags(heldConfiguration(board) ?? {}));
   const recorded = applied === undefined ? ofFlags : defaultsVersionOf(applied.defaults);
   // Encrypted Secrets cannot be read without the key, even if the record has an older version.
-  return ofFlags === NEWEST_DEFAULTS ? NEWEST_DEFAULTS : recorded;
+  return ofFlags >= ENCRYPTING_DEFAULTS && recorded < ENCRYPTING_DEFAULTS ? ENCRYPTING_DEFAULTS : recorded;
 }

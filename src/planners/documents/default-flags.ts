@@ -1,5 +1,6 @@
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { NEWEST_DEFAULTS } from '../../model/defaults-version.ts';
 import type { DefaultsVersion } from '../../model/defaults-version.ts';
 import { constant, text } from '../../model/scope.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
@@ -91,5 +92,5 @@ export function versionOfFlags(held: Readonly<Partial<Record<ControlPlaneCompone
     Object.entries(DEFAULT_FLAGS).every(([component, flags]) =>
       flags.every(({ name, since }) => since > version || held[component as ControlPlaneComponent]?.some((arg) => arg.name === name) === true),
     );
-  return ([3, 2] as const).find(hasAll) ?? 1;
+  return ([NEWEST_DEFAULTS, 2] as const).find(hasAll) ?? 1;
 }
