@@ -70,8 +70,8 @@ describe('what the last run left', () => {
   });
 
   it.each([
-    [[begun], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, did not finish; started and not finished: cp-2/join on cp-2'],
-    [[], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, did not finish; no step was running'],
+    [[begun], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was killed or still runs; started and not finished: cp-2/join on cp-2'],
+    [[], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was killed or still runs; no step was running'],
     [[begun, left, over], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was stopped; started and not finished: cp-2/join on cp-2'],
   ])('is told of %j', (bodies, line) => {
     record(bodies);

@@ -25,8 +25,10 @@ function duplicates(nodes: readonly PlacedNode[], key: 'name' | 'address', code:
     if (value === undefined) return [];
     const earlier = first.get(value);
     if (earlier === undefined) first.set(value, placed);
-    const named = key === 'address' && earlier !== undefined ? nodeWords(earlier) : `spec.nodes[${earlier?.index}]`;
-    return earlier === undefined ? [] : [{ code, path: ['spec', 'nodes', placed.index, key], message: `${key} ${value} is also that of ${named}` }];
+    if (earlier === undefined) return [];
+    const message =
+      key === 'address' ? `address ${value} of ${nodeWords(placed)} is also that of ${nodeWords(earlier)}` : `name ${value} is also that of spec.nodes[${earlier.index}]`;
+    return [{ code, path: ['spec', 'nodes', placed.index, key], message }];
   });
 }
 
