@@ -3,7 +3,7 @@
  * 1: clusters whose record names no version.
  * 2: settings of the CIS benchmark, serving certificates of kubelets, network policies.
  * 3: Secrets are encrypted at rest, and containerd collects statistics less often.
- * 4: kube-proxy requests processor time. flannel has no init containers, and checks its rules less often.
+ * 4: kube-proxy has a CPU request. flannel has no init containers, and checks its rules less often.
  */
 export type DefaultsVersion = 1 | 2 | 3 | 4;
 

@@ -29,7 +29,7 @@ it('kubeadm gets a patch that keeps the replicas of CoreDNS on different nodes',
   expect(sent).toContain('topologySpreadConstraints');
 });
 
-it('kube-proxy gets its processor share back before its new pods reach all nodes', async () => {
+it('kube-proxy gets its CPU request back before its new pods reach all nodes', async () => {
   const { texts, step } = await planned('1.37.2');
   const { shell, inputs } = kindOf(step.actions[0]!.action).script();
   expect(shell).toMatch(/phase addon kube-proxy .*\n.* patch daemonset\/kube-proxy .*\n[^]*rollout status daemonset\/kube-proxy/);

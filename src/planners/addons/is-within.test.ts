@@ -5,7 +5,7 @@ import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { coreDnsObjects } from './coredns.ts';
 import { flannelObjects } from './flannel.ts';
 import { isWithin } from './is-within.ts';
-import { kubeProxyChanges } from './kube-proxy-share.ts';
+import { kubeProxyChanges } from './kube-proxy-request.ts';
 import { METRICS_SERVER_COMPANIONS, metricsServerObjects } from './metrics-server.ts';
 import { policyObjects } from './policy-objects.ts';
 

@@ -1,5 +1,6 @@
 import { APPLIED_ANNOTATION, APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
 import type { Action } from '../../actions/action.ts';
+import { kindOf } from '../../actions/kinds.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -13,7 +14,7 @@ import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
 import { COREDNS_WORKLOAD, coreDnsObjects } from './coredns.ts';
 import { FLANNEL_WORKLOAD, flannelObjects } from './flannel.ts';
-import { kubeProxyChanges, kubeProxyShare } from './kube-proxy-share.ts';
+import { kubeProxyChanges, kubeProxyRequest } from './kube-proxy-request.ts';
 import { KUBE_PROXY_STEP, coreDnsGoal } from './plan-kubeadm-addons.ts';
 import { digestOf, objectsAction } from './objects-action.ts';
 import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
@@ -52,20 +53,26 @@ export function coreDnsSpread(scene: Scene, nodes: readonly NodeContext[]): Plan
   return objectsAction(scene, 'the spread of CoreDNS', coreDnsChanges(scene, nodes), COREDNS_WORKLOAD);
 }
 
+function planNetwork(scene: Scene, needs: readonly Need[]): void {
+  const { wide, release, defaults, board } = scene;
+  const flannel = objectsAction(scene, 'flannel', flannelObjects(wide, release, defaults), FLANNEL_WORKLOAD);
+  const isInstalled = kindOf(flannel.action).progress(board.reading()) === 'done';
+  board.add({
+    id: NETWORK_STEP,
+    title: isInstalled ? 'set the CPU request of kube-proxy, which restarts its pods' : 'install the pod network',
+    on: { anyOf: CONTROL_PLANES },
+    needs: [...needs, ...after(KUBE_PROXY_STEP)],
+    actions: [flannel, ...kubeProxyRequest(scene)],
+  });
+}
+
 /** Drafts the pod network and other add-ons that need only an API server. They start while nodes still join. */
 export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: readonly Need[]): void {
   const { wide, release, board } = scene;
   const isSingleNode = isSingle(nodes);
   const add = (id: string, title: string, ...actions: readonly Planned<Action>[]): boolean => board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions });
   add(DNS_STEP, 'record the settings, and spread CoreDNS over the nodes', appliedSettingsAction(scene), coreDnsGoal(scene), coreDnsSpread(scene, nodes));
-  if (wide.network.plugin === 'flannel')
-    board.add({
-      id: NETWORK_STEP,
-      title: 'install the pod network',
-      on: { anyOf: CONTROL_PLANES },
-      needs: [...needs, ...after(KUBE_PROXY_STEP)],
-      actions: [objectsAction(scene, 'flannel', flannelObjects(wide, release, scene.defaults), FLANNEL_WORKLOAD), ...kubeProxyShare(scene)],
-    });
+  if (wide.network.plugin === 'flannel') planNetwork(scene, needs);
   if (wide.metricsServer)
     add(
       METRICS_STEP,

@@ -4,7 +4,7 @@ import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../addons/coredns.ts';
-import { kubeProxyChanges, kubeProxyShare } from '../addons/kube-proxy-share.ts';
+import { kubeProxyChanges, kubeProxyRequest } from '../addons/kube-proxy-request.ts';
 import { coreDnsChanges, coreDnsSpread } from '../addons/plan-addons.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
@@ -40,7 +40,7 @@ export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], tu
     actions: [
       goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), ...patches }),
       coreDnsSpread(scene, contexts),
-      ...kubeProxyShare(scene),
+      ...kubeProxyRequest(scene),
     ],
   });
 }

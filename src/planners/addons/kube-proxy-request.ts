@@ -26,7 +26,7 @@ export function kubeProxyChanges({ wide, defaults }: Pick<Scene, 'wide' | 'defau
 }
 
 /** The goal that applies these changes, if there are any. */
-export function kubeProxyShare(scene: Scene): readonly Planned<Action>[] {
+export function kubeProxyRequest(scene: Scene): readonly Planned<Action>[] {
   const changes = kubeProxyChanges(scene);
-  return changes.length === 0 ? [] : [objectsAction(scene, 'the processor share of kube-proxy', changes, KUBEADM_ADDONS['kube-proxy'].workload)];
+  return changes.length === 0 ? [] : [objectsAction(scene, 'the CPU request of kube-proxy', changes, KUBEADM_ADDONS['kube-proxy'].workload)];
 }
