@@ -18,11 +18,16 @@ export interface ServingRequest {
 export const NODE_PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure', 'NetworkUnavailable'] as const;
 export type NodePressure = (typeof NODE_PRESSURES)[number];
 
+/** The reason of the runtime in the message of the condition Ready, if it has no usable network plugin (containerd, CRI status). */
+export const NO_NETWORK = 'NetworkPluginNotReady';
+
 export interface NodeFact {
   readonly name: string;
   readonly isReady: boolean;
   /** Its kubelet has not reported in time: the condition Ready is Unknown. A kubelet that reports a fault is not silent. */
   readonly isSilent?: true;
+  /** It is not Ready, and its kubelet names the network plugin as a reason. */
+  readonly lacksNetwork?: true;
   /** Absent if there are none. */
   readonly pressures?: readonly NodePressure[];
   /** No new pods are scheduled there, because of `kubectl cordon` or a drain. */

@@ -300,3 +300,12 @@ it('the script parses, and asks for no secret', () => {
   execFileSync('sh', ['-n'], { input: script });
   expect(script).not.toMatch(/token-secret|client-key|ca\.key/);
 });
+
+it.each([
+  ['False', 'NetworkReady=false reason:NetworkPluginNotReady', true],
+  ['False', 'container runtime is down', undefined],
+  ['True', 'NetworkPluginNotReady', undefined],
+])('whether a node with Ready=%s and the message "%s" lacks its network', (status, message, lacksNetwork) => {
+  const items = [{ metadata: { name: 'w-1' }, spec: {}, status: { conditions: [{ type: 'Ready', status, message }] } }];
+  expect(known(parse({ nodes: JSON.stringify({ items }) })).nodes['w-1']!.lacksNetwork).toBe(lacksNetwork);
+});

@@ -1,6 +1,6 @@
 import { parseReported, reportedIn } from '../../model/reported.ts';
 import type { ClusterFacts, NodeFact } from '../cluster-facts.ts';
-import { NODE_PRESSURES } from '../cluster-facts.ts';
+import { NO_NETWORK, NODE_PRESSURES } from '../cluster-facts.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
@@ -17,7 +17,7 @@ interface NodeJson {
   readonly metadata: { readonly name: string; readonly labels?: Record<string, string>; readonly annotations?: Record<string, string> };
   readonly spec: { readonly podCIDR?: string; readonly unschedulable?: boolean; readonly taints?: readonly { key: string; value?: string; effect: string }[] };
   readonly status: {
-    readonly conditions?: readonly { type: string; status: string }[];
+    readonly conditions?: readonly Condition[];
     readonly addresses?: readonly { type: string; address: string }[];
     readonly nodeInfo?: { readonly kubeletVersion: string; readonly containerRuntimeVersion?: string };
   };
@@ -78,10 +78,21 @@ function nodeFact(node: NodeJson): NodeFact {
   };
 }
 
-function conditionsOf(conditions: readonly { readonly type: string; readonly status: string }[]): Pick<NodeFact, 'isReady' | 'isSilent' | 'pressures'> {
-  const ready = conditions.find(({ type }) => type === 'Ready')?.status;
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly message?: string;
+}
+
+function conditionsOf(conditions: readonly Condition[]): Pick<NodeFact, 'isReady' | 'isSilent' | 'lacksNetwork' | 'pressures'> {
+  const { status: ready, message = '' } = conditions.find(({ type }) => type === 'Ready') ?? {};
   const pressures = NODE_PRESSURES.filter((pressure) => conditions.some(({ type, status }) => type === pressure && status === 'True'));
-  return { isReady: ready === 'True', ...(ready === 'Unknown' && { isSilent: true }), ...(pressures.length > 0 && { pressures }) };
+  return {
+    isReady: ready === 'True',
+    ...(ready === 'Unknown' && { isSilent: true }),
+    ...(ready === 'False' && message.includes(NO_NETWORK) && { lacksNetwork: true }),
+    ...(pressures.length > 0 && { pressures }),
+  };
 }
 
 function readyAddresses(slice: SliceJson): readonly string[] {

@@ -178,6 +178,11 @@ it.each(CASES)('%s: %s', (code, what, output, sections) => {
   expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer(sections)) }])).toMatchObject({ code, what });
 });
 
+it('names the flannel pod of a node without its network plugin', () => {
+  const facts = parseTrouble(troubleAnswer({ conditions: 'n|Ready|KubeletNotReady|"NetworkReady=false reason:NetworkPluginNotReady"\n' }));
+  expect(findCause([{ node: 'n', output: [], facts }])?.remedy).toContain('-n kube-flannel delete pod --field-selector spec.nodeName=n.');
+});
+
 it('has a case for every cause', () => {
   expect(new Set(CASES.map(([code]) => code))).toEqual(new Set(causeRules.map(({ code }) => code)));
 });

@@ -1,3 +1,5 @@
+import { NO_NETWORK } from '../../facts/cluster-facts.ts';
+import { flannelRestart } from '../flannel-restart.ts';
 import type { CauseRule } from './cause.ts';
 
 export const nodeNotReadyCause: CauseRule = {
@@ -7,6 +9,7 @@ export const nodeNotReadyCause: CauseRule = {
   explain: ({ node, output, facts: { conditions } }) => {
     // If a script failed on the node itself, the node is often not Ready yet. That is not the cause.
     const ready = output.length > 0 ? undefined : conditions.find((condition) => condition.node === node && condition.type === 'Ready');
-    return ready && { what: `${node} is not Ready: ${ready.message}` };
+    if (ready === undefined) return undefined;
+    return { what: `${node} is not Ready: ${ready.message}`, ...(ready.message.includes(NO_NETWORK) && { remedy: `if the cluster uses flannel, ${flannelRestart(node)}` }) };
   },
 };

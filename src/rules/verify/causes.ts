@@ -1,6 +1,9 @@
 import type { Finding, RuleResult } from '../finding.ts';
 import { addonMissing } from './addon-missing.ts';
+import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
+import { apiReadyz } from './api-readyz.ts';
 import { etcdAlarm } from './etcd-alarm.ts';
+import { etcdHealth } from './etcd-health.ts';
 import { kubeletCertificate } from './kubelet-certificate.ts';
 import { networkPolicies } from './network-policies.ts';
 import { nodeMetrics } from './node-metrics.ts';
@@ -27,6 +30,11 @@ interface Cause {
   readonly keepsPods?: true;
 }
 
+/** A cause that was found, for one node or for all. */
+interface Found extends Cause {
+  readonly node: string | undefined;
+}
+
 /** Rules that ask probe pods. */
 const ASKING_PODS: readonly VerifyRule[] = [podDns, podService, podNetwork];
 
@@ -41,15 +49,20 @@ const CAUSES: readonly Cause[] = [
   { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies], keepsPods: true },
 ];
 
+/** Rules that find fault with a control plane whose machine is lost. */
+const OF_LOST_MACHINE: readonly VerifyRule[] = [apiReadyz, apiEndpointOfNode, etcdHealth];
+
 const isAmong = (rules: readonly VerifyRule[], code: string): boolean => rules.some((rule) => rule.code === code);
 
-/** Removes findings and unknown facts that only follow from another finding. */
-export function withoutSymptoms(results: readonly Judged[]): readonly RuleResult[] {
-  const found = results.flatMap(({ code, findings }) => {
+/** Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`. */
+export function withoutSymptoms(results: readonly Judged[], lost: readonly string[] = []): readonly RuleResult[] {
+  const ofLost = lost.map((node): Found => ({ rule: nodeReady, symptoms: OF_LOST_MACHINE, node }));
+  const ofRules = results.flatMap(({ code, findings }) => {
     const cause = CAUSES.find(({ rule }) => rule.code === code);
     return cause === undefined ? [] : findings.map(({ node }) => ({ ...cause, node }));
   });
-  const isExplained = (node: string | undefined, causes: typeof found): boolean => causes.some((cause) => cause.node === undefined || cause.node === node);
+  const found = [...ofRules, ...ofLost];
+  const isExplained = (node: string | undefined, causes: readonly Found[]): boolean => causes.some((cause) => cause.node === undefined || cause.node === node);
   return results.map(({ code, findings, unknown }) => {
     const causes = found.filter(({ symptoms }) => isAmong(symptoms, code));
     const keepingPods = found.filter(({ keepsPods }) => keepsPods === true && isAmong(ASKING_PODS, code));

@@ -4,6 +4,7 @@ import type { DefaultsVersion } from '../../model/defaults-version.ts';
 import { enforcesPolicies } from '../../model/network-policy.ts';
 import type { Verdict } from '../rule.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 const CONTROLLER = 'kube-system/DaemonSet/kube-router-netpol';
@@ -19,12 +20,14 @@ function recordedDefaults({ configMaps }: ClusterFacts): DefaultsVersion {
   }
 }
 
-function judgeController(controller: WorkloadFact | undefined, nodes: readonly { readonly name: string }[]): readonly Verdict[] {
+function judgeController(controller: WorkloadFact | undefined, nodes: readonly { readonly name: string }[], lost: readonly string[]): readonly Verdict[] {
   if (controller === undefined) return complainOf([`${CONTROLLER} is absent`]);
   const without = nodes.filter(({ name }) => !controller.podNodes.includes(name));
   return [
     ...without.flatMap(({ name }) => complainOf([`${CONTROLLER} has no pod there`], { node: name })),
-    ...complainOf(without.length === 0 && controller.ready < controller.desired ? [`${CONTROLLER} has ${controller.ready} pods ready, ${controller.desired} are needed`] : []),
+    ...complainOf(
+      without.length === 0 && controller.ready + lost.length < controller.desired ? [`${CONTROLLER} has ${controller.ready} pods ready, ${controller.desired} are needed`] : [],
+    ),
   ];
 }
 
@@ -37,6 +40,6 @@ export const networkPolicies: VerifyRule = defineRule({
   fix: 'run kubectl -n kube-system get pods -l k8s-app=kube-router-netpol -o wide, and read the logs of pods that are not ready. If the DaemonSet is absent, kubewright apply installs it',
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the controller of network policies' }, (cluster) =>
-      enforcesPolicies(expected.network, recordedDefaults(cluster)) ? judgeController(cluster.workloads[CONTROLLER], expected.nodes) : [],
+      enforcesPolicies(expected.network, recordedDefaults(cluster)) ? judgeController(cluster.workloads[CONTROLLER], expected.nodes, lostNodes({ snapshot, expected })) : [],
     ),
 });

@@ -1,5 +1,28 @@
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { flannelRestart } from '../flannel-restart.ts';
+import { defineRule, judgeSeen } from '../rule.ts';
+import type { Complaint } from '../rule.ts';
+import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+
+function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
+  const members = etcdMembers.state === 'known' ? etcdMembers.value : [];
+  const healthy = members.filter(({ isHealthy }) => isHealthy).length;
+  const isMemberDown = members.some(({ name, isHealthy }) => name === node && !isHealthy);
+  return {
+    node,
+    title: 'the node is not Ready, and its machine is unreachable',
+    evidence: ['its kubelet has stopped reporting', ...(isMemberDown ? [`its etcd member does not answer, and ${healthy} of ${members.length} members are healthy`] : [])],
+    fix: `start the machine, or repair its network. If it will not come back, run kubewright node remove --dead ${node}`,
+  };
+}
+
+function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): Complaint {
+  if (lostNodes(input).includes(node)) return ofLostNode(node, cluster);
+  if (cluster.nodes[node]?.lacksNetwork !== true) return { node, evidence: ['its condition Ready is not True'] };
+  const fix = input.expected.network.plugin === 'flannel' ? flannelRestart(node) : 'install your network plugin, or read the log of its pod on the node';
+  return { node, evidence: ['its condition Ready is not True, because the network plugin is not ready'], fix };
+}
 
 /** Every node of the cluster is Ready. The rule `node-set` reports missing nodes. */
 export const nodeReady: VerifyRule = defineRule({
@@ -8,8 +31,8 @@ export const nodeReady: VerifyRule = defineRule({
   title: 'the node is not Ready',
   why: 'it gets no new pods, and after five minutes Kubernetes moves its pods to other nodes',
   fix: 'read kubectl describe node NODE, then journalctl -u kubelet on the node',
-  judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, ({ nodes }) =>
-      expected.nodes.flatMap(({ name }) => (nodes[name]?.isReady === false ? complainOf(['its condition Ready is not True'], { node: name }) : [])),
+  judge: (input: VerifyInput) =>
+    judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) =>
+      input.expected.nodes.flatMap(({ name }) => (cluster.nodes[name]?.isReady === false ? [complaintOf(name, cluster, input)] : [])),
     ),
 });

@@ -3,6 +3,7 @@ import type { Verdict } from '../rule.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { reachOf } from './evidence/reach-of-hosts.ts';
+import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 /** The check result of a server that HAProxy has not checked yet. Its status `UP` then means nothing. */
@@ -26,7 +27,8 @@ function judgeStale(node: string, controlPlanes: readonly string[], upstreams: r
 function judgeProxy(node: string, proxy: ProxyFact, input: VerifyInput): readonly Verdict[] {
   if (!proxy.answers) return complainOf([`kubewright-api-proxy.service: ${proxy.why}`], { node, title: 'the API proxy of the node does not answer' });
   const names = controlPlanesOf(input.expected).map(({ name }) => name);
-  return [...names.flatMap((name) => judgeUpstream(node, name, proxy.upstreams)), ...judgeStale(node, names, proxy.upstreams)];
+  const lost = lostNodes(input);
+  return [...names.filter((name) => !lost.includes(name)).flatMap((name) => judgeUpstream(node, name, proxy.upstreams)), ...judgeStale(node, names, proxy.upstreams)];
 }
 
 /** The API proxy of every node sees every control plane as up. */

@@ -2,19 +2,22 @@ import type { WorkloadFact } from '../../facts/cluster-facts.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import type { Verdict } from '../rule.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 const COREDNS = 'kube-system/Deployment/coredns';
 const METRICS_SERVER = 'kube-system/Deployment/metrics-server';
 const REPLICAS = 2;
 
-function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: number): readonly Verdict[] {
+function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: number, lost: readonly string[]): readonly Verdict[] {
   // The rule `addon-missing` reports a missing CoreDNS.
   if (workload === undefined) return name === COREDNS ? [] : complainOf([`${name} is absent`]);
   const replicas = Math.min(REPLICAS, nodes);
   const hosts = new Set(workload.podNodes);
+  // A lost node explains a missing replica, as long as another one serves.
+  const explained = workload.ready === 0 ? 0 : workload.podNodes.filter((node) => lost.includes(node)).length;
   return complainOf([
-    ...(workload.ready >= replicas ? [] : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
+    ...(workload.ready + explained >= replicas ? [] : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
     ...(hosts.size >= replicas ? [] : [`all pods of ${name} run on ${[...hosts].join(', ') || 'no node'}`]),
   ]);
 }
@@ -29,6 +32,6 @@ export const replicasSpread: VerifyRule = defineRule({
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       const able = expected.nodes.filter(({ name }) => takesSystemPods(nodes[name]?.taints ?? [])).length;
-      return [COREDNS, ...(expected.metricsServer ? [METRICS_SERVER] : [])].flatMap((name) => judgeWorkload(name, workloads[name], able));
+      return [COREDNS, ...(expected.metricsServer ? [METRICS_SERVER] : [])].flatMap((name) => judgeWorkload(name, workloads[name], able, lostNodes({ snapshot, expected })));
     }),
 });

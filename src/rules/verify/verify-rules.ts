@@ -17,6 +17,7 @@ import type { IdentityRule } from './identity-rule.ts';
 import { kubeconfigServer } from './kubeconfig-server.ts';
 import { kubeletCertificate } from './kubelet-certificate.ts';
 import { kubeletLogin } from './kubelet-login.ts';
+import { lostNodes } from './lost-nodes.ts';
 import { manifestIdentity } from './manifest-identity.ts';
 import { networkPolicies } from './network-policies.ts';
 import { nodeAddress } from './node-address.ts';
@@ -86,7 +87,12 @@ export function verifyProbes(target: VerifyTarget): readonly ProbeRequest[] {
 }
 
 export function verifyFindings(input: VerifyInput): RuleResult {
-  return mergeResults(withoutSymptoms(verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) }))));
+  return mergeResults(
+    withoutSymptoms(
+      verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) })),
+      lostNodes(input),
+    ),
+  );
 }
 
 /** The probes that the identity proof needs from a host of this role. */

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { known } from '../../plan/fact.ts';
+import { withMember, withNode } from '../testing/broken-inputs.ts';
+import { healthyClusterFacts, healthyInput, healthyReach, withCluster } from '../testing/healthy-snapshot.ts';
+import type { VerifyInput } from './verify-input.ts';
+import { verifyFindings } from './verify-rules.ts';
+
+const OFF = { state: 'unreachable', why: 'No route to host' } as const;
+const factsOf = ({ snapshot: { cluster } }: VerifyInput) => (cluster.state === 'known' ? cluster.value : healthyClusterFacts);
+
+/** What the other nodes report while cp-2 has no power. */
+function withoutPower(readyReplicas = 1): VerifyInput {
+  const { workloads, apiEndpoints } = healthyClusterFacts;
+  const [dns, policies] = ['kube-system/Deployment/coredns', 'kube-system/DaemonSet/kube-router-netpol'];
+  const input = withCluster({
+    nodes: factsOf(withNode('cp-2', { isReady: false, isSilent: true })).nodes,
+    etcdMembers: factsOf(withMember('cp-2', { isHealthy: false })).etcdMembers,
+    apiEndpoints: apiEndpoints.filter((_address, index) => index !== 1),
+    workloads: { ...workloads, [dns]: { ...workloads[dns]!, ready: readyReplicas, podNodes: ['cp-2', 'w-1'] }, [policies]: { ...workloads[policies]!, ready: 3 } },
+  });
+  const reach = known({
+    apis: { ...healthyReach.apis, 'cp-2': known({ isReady: false, detail: 'Failed to connect' }) },
+    proxy: known({ answers: true as const, upstreams: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, status: name === 'cp-2' ? 'DOWN' : 'UP', check: 'L7OK' })) }),
+  });
+  return {
+    ...input,
+    reach: { 'cp-1': reach, 'cp-2': OFF, 'cp-3': reach, 'w-1': reach },
+    snapshot: { ...input.snapshot, hosts: { ...input.snapshot.hosts, ['cp-2' as never]: OFF } },
+  };
+}
+
+const codesOf = (input: VerifyInput): readonly string[] => [...new Set(verifyFindings(input).findings.map(({ code }) => code))].sort();
+
+it('a control plane without power is one finding, with both ways out', () =>
+  expect(verifyFindings(withoutPower()).findings).toMatchObject([
+    {
+      code: 'node-not-ready',
+      node: 'cp-2',
+      evidence: ['its kubelet has stopped reporting', 'its etcd member does not answer, and 2 of 3 members are healthy'],
+      fix: expect.stringMatching(/^start the machine.*node remove --dead cp-2$/) as string,
+    },
+  ]));
+
+it('the other findings stay if the machine answers', () => {
+  const input = withoutPower();
+  const codes = codesOf({ ...input, snapshot: { ...input.snapshot, hosts: healthyInput.snapshot.hosts } });
+  expect(codes).toEqual(['api-endpoint-missing', 'api-not-ready', 'etcd-health', 'network-policies', 'node-not-ready', 'proxy-upstreams', 'replicas-spread']);
+});
+
+it('a lost machine does not explain a replica that is not ready elsewhere', () => expect(codesOf(withoutPower(0))).toEqual(['node-not-ready', 'replicas-spread']));
+
+it('a node without its network plugin gets the command that installs it again', () =>
+  expect(verifyFindings(withNode('w-1', { isReady: false, lacksNetwork: true })).findings.map(({ fix }) => fix)).toEqual([
+    expect.stringContaining('kubectl -n kube-flannel delete pod --field-selector spec.nodeName=w-1'),
+  ]));
