@@ -1,10 +1,9 @@
-import { hostOf } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import type { VerifyInput } from './verify-input.ts';
 
 /** Nodes that neither kubewright nor the cluster hears from. The rule `node-not-ready` reports them, and other rules leave out what follows from that. */
 export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' | 'expected'>): readonly string[] {
   const { cluster } = snapshot;
   if (cluster.state !== 'known') return [];
-  return expected.nodes.map(({ name }) => name).filter((name) => cluster.value.nodes[name]?.isSilent === true && hostOf(snapshot, laneId(name)).state === 'unreachable');
+  return expected.nodes.map(({ name }) => name).filter((name) => cluster.value.nodes[name]?.isSilent === true && hostOfNode(snapshot, name).state === 'unreachable');
 }
