@@ -156,9 +156,7 @@ describe('changed settings of a running cluster', () => {
     expect(Object.fromEntries(others)).toEqual(Object.fromEntries(CONTROL_PLANES.map((name) => [name, ['kube-apiserver']])));
     expect(await outOfTurn('kube-apiserver', CONTROL_PLANES)).toEqual([]);
     for (const name of CONTROL_PLANES) expect((await argumentsOf(machine(name), 'kube-apiserver')).flat()).toContain('--event-ttl=2h');
-    // The restart takes longer than the grace period of the node. If the last control plane has become NotReady, its kubelet must first report its pods again.
-    expect((await stepsLeft()).filter((step) => step !== 'cluster/ready')).toEqual([]);
-    await expect.poll(stepsLeft, { timeout: SETTLED_WITHIN_MS, interval: 1000 }).toEqual([]);
+    expect(await stepsLeft()).toEqual([]);
   });
 
   it('another host name does not change the name of a node', async () => {
