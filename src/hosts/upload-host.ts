@@ -170,7 +170,7 @@ async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, sess
   return isWhole;
 }
 
-/** Each chunk replaces the one before it in memory. With a new buffer for each, most of the work of an upload would be garbage collection. */
+/** Each chunk replaces the one before it in memory. A new buffer for each would keep the garbage collector busy. */
 async function* chunksOf(path: string, start: number): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   const file = await open(path);
