@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { release } from '../catalogue/catalogue.ts';
 import { AppError } from '../errors/app-error.ts';
+import { readinessScript } from '../facts/observe/cluster-script.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
 import { encoded, recorded } from '../facts/testing/recorded-answers.ts';
 import { encodeAnswer, podViewWell } from '../facts/pod-view/testing/recorded-pod-view.ts';
@@ -64,7 +65,7 @@ describe('verifyCluster while a control plane is away', () => {
       read: () => new Promise((_, reject) => giveUp.push(() => reject(new AppError('host-unreachable', 'cp-1 did not answer in time')))),
     };
     const answering = (name: string, readyz: string): Host => ({
-      ...readingHost(name, (script) => (script.includes('/readyz 2>') ? readyz : encoded(recorded('control-plane')))),
+      ...readingHost(name, (script) => (script === readinessScript(undefined) ? readyz : encoded(recorded('control-plane')))),
       run: async function* () {
         for (const end of giveUp) end();
         yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(encodeAnswer(podViewWell)) };
@@ -85,7 +86,7 @@ it('starts pods from an image of the release that runs, though the file has the 
   const answer = encoded({ ...facts, texts: `${facts['texts'] ?? ''}${printTexts([[path, manifest]])}` });
   const probes: string[] = [];
   const host: Host = {
-    ...readingHost('cp-1', (script) => (script.includes('/readyz 2>') ? 'ok' : answer)),
+    ...readingHost('cp-1', (script) => (script === readinessScript(undefined) ? 'ok' : answer)),
     run: async function* ({ inputs }) {
       probes.push(Buffer.from(inputs.get('probe.json') ?? '').toString());
       yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(encodeAnswer(podViewWell)) };

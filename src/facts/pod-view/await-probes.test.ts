@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { quote } from '../../shell/quote.ts';
 import { runSection } from '../section-script.ts';
-import { NODES, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
+import { NODES, awaitMetrics, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
 
 const NODE_LINES = ['cp-1|10.0.0.11|True|Ready', 'cp-2|10.0.0.12|True|Ready', 'w-1|10.0.0.21|Unknown|'].join('\n');
 
@@ -68,3 +68,21 @@ it('waits less where a node is not Ready', () => {
     });
   expect([seconds(NODE_LINES), seconds('cp-1|10.0.0.11|True|Ready')]).toEqual(['15\n', '60\n']);
 });
+
+/** Number of questions until the wait for the metrics of three nodes ends. It asks at most five times. */
+function questionsFor(top: readonly string[], silent: string): number {
+  const script = [
+    `d=$(mktemp -d); trap 'wc -l < "$d/calls"; rm -rf "$d"' EXIT; printf %s ${quote(silent)} > "$d/silent"`,
+    `kubectl() { echo >> "$d/calls"; printf '%s\\n' ${top.map(quote).join(' ')}; }`,
+    'sleep() { :; }; seconds_to_wait() { echo 5; }',
+    `{ ${awaitMetrics(3)}; } > /dev/null`,
+  ];
+  return Number(execFileSync('sh', { input: script.join('\n'), encoding: 'utf8' }));
+}
+
+it.each([
+  ['every node has metrics', ['cp-1  9m', 'cp-2  9m', 'w-1  9m'], '', 1],
+  ['a node that answers has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], '', 5],
+  ['only a silent node has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], 'w-1\n', 1],
+  ['a silent node has old ones, and another node has none', ['cp-1  9m', 'cp-2  <unknown>', 'w-1  9m'], 'w-1\n', 5],
+])('the wait for metrics if %s', (_, top, silent, questions) => expect(questionsFor(top, silent)).toBe(questions));

@@ -23,8 +23,7 @@ const NODE_LINE = `jsonpath={range .items[*]}{.metadata.name}{"|"}{.status.addre
 export const NODES: ScriptSection = { name: 'nodes', shell: kubectl('get', 'nodes', '--output', NODE_LINE) };
 
 /**
- * Writes to `$d/silent` the nodes whose kubelet accepts no connection. It runs after `NODES`. If a machine is off, its Node stays Ready for 40 s, and a pod cannot be removed there
- * until it is back.
+ * Writes to `$d/silent` the nodes whose kubelet accepts no connection. It runs after `NODES`. If a machine is off, its Node stays Ready for 40 s.
  * The script waits neither for those nodes nor for `unable` ones, on which no container starts or ends.
  */
 export const silentSection = (unable: readonly string[]): ScriptSection => ({
@@ -77,4 +76,20 @@ until all_ready; do
   n=$((n + 1)); [ "$n" -lt "$most" ] || exit 1
   sleep ${1 / LOOKS_PER_SECOND}
 done`;
+}
+
+/**
+ * Waits until metrics-server has metrics of `nodes` nodes, except silent ones, and prints them. Metrics exist after two scrapes of a new node, 15 s apart (metrics-server). With a
+ * silent node, the wait ends when the pods have answered, because metrics-server may have run there.
+ */
+export function awaitMetrics(nodes: number): string {
+  return `n=0; most=$(seconds_to_wait); wanted=$((${nodes} - $(wc -l < "$d/silent")))
+while :; do
+  out=$(${kubectl('--request-timeout=5s', 'top', 'nodes', '--no-headers')} 2>&1); code=$?
+  [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
+  [ -s "$d/silent" ] && [ -e "$d/asked.exit" ] && break
+  n=$((n + 1)); [ "$n" -lt "$most" ] || break
+  sleep 1
+done
+printf '%s\\n' "$out"; [ "$code" -eq 0 ] || { printf '%s\\n' "$out" >&2; exit "$code"; }`;
 }

@@ -2,7 +2,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
 import type { PodViewPatience } from './await-probes.ts';
-import { NODES, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
+import { NODES, awaitMetrics, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
 import { encodeDnsQuery } from './dns-query.ts';
 import type { ProbeRun } from './probe-manifest.ts';
 import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL } from './probe-manifest.ts';
@@ -32,19 +32,6 @@ const ANSWER_SECONDS_SILENT = 4;
 
 const inNamespace = (...words: readonly string[]): string => kubectl('--namespace', PROBE_NAMESPACE, ...words);
 const POD_LINE = `jsonpath={range .items[*]}{.spec.nodeName}{"|"}{.metadata.name}{"|"}{.status.podIP}{"|"}{.status.conditions[?(@.type=="Ready")].status}{"|"}{.status.containerStatuses[0].state.waiting.reason}{"\\n"}{end}`;
-
-/** Metrics exist after two scrapes of a new node, 15 s apart (metrics-server). The script waits for them, but with a silent node no longer than for everything else. */
-function metrics(nodes: number): string {
-  return `n=0; most=$(seconds_to_wait)
-while :; do
-  out=$(${kubectl('--request-timeout=5s', 'top', 'nodes', '--no-headers')} 2>&1); code=$?
-  [ "$(printf '%s\\n' "$out" | grep -vc '<unknown>')" -ge ${nodes} ] && [ "$code" -eq 0 ] && break
-  [ -s "$d/silent" ] && [ -e "$d/asked.exit" ] && break
-  n=$((n + 1)); [ "$n" -lt "$most" ] || break
-  sleep 1
-done
-printf '%s\\n' "$out"; [ "$code" -eq 0 ] || { printf '%s\\n' "$out" >&2; exit "$code"; }`;
-}
 
 /** Writes the questions for each ready probe pod, but none about silent nodes. A line has a query for `/dial` and the words of the question. */
 const QUESTIONS = `awk -F'|' -v d="$d" -v service="$(cat "$d/service")" -v name="$1" -v query="$2" '
@@ -96,28 +83,19 @@ done < "$d/probes"
 wait $batch
 cat "$d"/answer.* 2>/dev/null || :`;
 
-/** The controller needs some seconds to delete a namespace. The script therefore waits only until the pods are gone. The empty namespace disappears later. */
+/**
+ * Removes everything of this run, however the script ends. The namespace goes first, so that it accepts no new pods. Its controller empties it only after some seconds, so the
+ * script deletes the pods itself. They have no grace period, so the API drops them at once, even on a silent node (kubernetes, registry/core/pod/strategy.go).
+ */
 function clean({ runId }: ProbeRun): string {
   return `clean() {
   trap - EXIT
   ${deleteNamespaceOf(quote(runId), '--wait=false')} >/dev/null 2>&1
+  ${inNamespace('delete', 'daemonsets,pods', '--selector', `${RUN_LABEL}=${runId}`, '--wait=false')} >/dev/null 2>&1
   rm -rf "$d"
 }
 trap clean EXIT
 trap 'exit 1' HUP INT TERM PIPE`;
-}
-
-/** The kubelet of a silent node cannot report that a pod has ended. The script deletes such pods from the API, and the machine ends them when it is back. */
-function remove({ runId }: ProbeRun): string {
-  const daemonSets = (...options: readonly string[]): string =>
-    `${inNamespace('delete', 'daemonsets', '--selector', `${RUN_LABEL}=${runId}`, '--cascade=foreground', '--ignore-not-found', ...options)} >/dev/null 2>&1`;
-  const pods = inNamespace('delete', 'pods', '--selector', PROBE_SELECTOR, '--force', '--grace-period=0', '--wait=false', '--field-selector');
-  return `if [ -s "$d/silent" ]; then
-  ${daemonSets('--wait=false')}
-  while IFS= read -r node; do ${pods} "spec.nodeName=$node" >/dev/null 2>&1 </dev/null; done < "$d/silent"
-fi
-${daemonSets('--timeout=20s')}
-clean`;
 }
 
 /** Questions to the API before the pods are asked. */
@@ -165,7 +143,7 @@ export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = 
     runSection({ name: 'create', shell: `${takeNamespace(run)}\n${kubectl('create', '--filename')} "$KW_IN/${PROBE_MANIFEST_INPUT}"` }),
     `if [ "$(cat "$d/create.exit")" -eq ${AT_WORK_EXIT} ]; then ${give(['create'])}; exit 0; fi`,
     'wait "$silent"',
-    withMetrics ? `${runSection({ name: 'top', shell: metrics(nodesWithMetrics) })} & top=$!` : 'top=',
+    withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
     runSection({ name: 'rollout', shell: awaitProbes(PROBE_PODS, REJECTIONS) }),
     runSection({ name: 'rejection', shell: '[ ! -e "$d/rejected" ] || cat "$d/rejected"' }),
     runSection({ name: 'warnings', shell: `[ "$(cat "$d/rollout.exit")" -eq 0 ] || ${WARNINGS}` }),
@@ -177,6 +155,6 @@ export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = 
     '[ -z "$top" ] || wait "$top"',
     give(names),
     "echo 'removing the probe pods'",
-    remove(run),
+    'clean',
   ].join('\n');
 }

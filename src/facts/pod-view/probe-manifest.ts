@@ -54,10 +54,11 @@ export function namespaceManifest({ runId, through }: ProbeRun): string {
 
 /** A DaemonSet that runs `image` (agnhost). */
 export function probeManifest(image: string, { runId }: ProbeRun): string {
+  const labels = { ...LABELS, [RUN_LABEL]: runId };
   return JSON.stringify({
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
-    metadata: { name: PROBE_NAME, namespace: PROBE_NAMESPACE, labels: { ...LABELS, [RUN_LABEL]: runId } },
-    spec: { selector: { matchLabels: LABELS }, template: { metadata: { labels: LABELS }, spec: podSpec(image) } },
+    metadata: { name: PROBE_NAME, namespace: PROBE_NAMESPACE, labels },
+    spec: { selector: { matchLabels: LABELS }, template: { metadata: { labels }, spec: podSpec(image) } },
   });
 }

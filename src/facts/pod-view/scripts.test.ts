@@ -20,12 +20,13 @@ it("asks an API server by its address under the endpoint's name, verified", () =
   );
 });
 
-it('takes the namespace before it makes anything in it, and removes everything in the end', () => {
-  const order = ['"$KW_IN/namespace.json"', '"$KW_IN/probe.json"', 'until all_ready', 'delete daemonsets --selector kubewright.dev/run=verify-1'].map((part) =>
-    podView.indexOf(part),
-  );
-  expect(order).toEqual([...order].sort((a, b) => a - b));
-  expect(order[0]).toBeGreaterThan(0);
+const inOrder = (...parts: readonly string[]): boolean => parts.map((part) => podView.indexOf(part)).every((at, index, all) => at > (all[index - 1] ?? 0));
+
+it('takes the namespace before it makes anything in it', () => expect(inOrder('"$KW_IN/namespace.json"', '"$KW_IN/probe.json"', 'until all_ready')).toBe(true));
+
+it('removes the namespace of its run, then its pods, and waits for neither', () => {
+  expect(inOrder('delete namespaces --wait=false', 'delete daemonsets,pods --selector kubewright.dev/run=verify-1 --wait=false', 'trap clean EXIT')).toBe(true);
+  expect(JSON.parse(probeManifest('agnhost:1', run))).toHaveProperty(['spec', 'template', 'metadata', 'labels', 'kubewright.dev/run'], 'verify-1');
 });
 
 it('does not ask for metrics where there is no metrics-server', () =>
