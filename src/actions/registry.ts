@@ -49,6 +49,7 @@ import { networkClearedKind } from './kinds/network-cleared.ts';
 import { nodeDrainedKind } from './kinds/node-drained.ts';
 import { nodeOutOfServiceKind } from './kinds/node-out-of-service.ts';
 import { nodeSetAsideKind } from './kinds/node-set-aside.ts';
+import { nodeReportingKind } from './kinds/node-reporting.ts';
 import { nodeReturnedKind } from './kinds/node-returned.ts';
 import { controlPlaneMarkedKind, nodeRegisteredKind } from './kinds/node-registered.ts';
 import { nodeSettingsKind } from './kinds/node-settings.ts';
@@ -133,6 +134,7 @@ export const registry = {
   'node-absent': nodeAbsentKind,
   'node-drained': nodeDrainedKind,
   'node-out-of-service': nodeOutOfServiceKind,
+  'node-reporting': nodeReportingKind,
   'node-returned': nodeReturnedKind,
   'node-registered': nodeRegisteredKind,
   'node-settings': nodeSettingsKind,

@@ -224,6 +224,12 @@ it('a Pod Security Standard comes to the API servers, and goes', async () => {
   expect(world.machine('cp-3').command('kube-apiserver')).not.toContain(flag);
 });
 
+it('after the restart of an API server, its step waits for the node and its pods', async () => {
+  const { plan } = await planOn(running(), loadedOf(changed({ extraArgs: { v: '3' } })));
+  const lastActions = plan.steps.filter(({ id }) => id.endsWith('/kube-apiserver')).map(({ actions }) => actions.at(-1)?.action);
+  expect(lastActions).toEqual(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
+});
+
 describe('an interrupted change of etcd, the API server and the kubelets', () => {
   const loaded = loadedOf(changed({ etcd: { extraArgs: { 'snapshot-count': '5000' } }, extraArgs: { v: '3' }, kubelet: { maxPods: 200 } }));
   let all: readonly number[];

@@ -124,6 +124,7 @@ const examples: readonly Action[] = [
   { kind: 'node-registered', node: 'w-1', hasFlannel: true },
   { kind: 'departed-nodes', nodes: { 'w-1': '10.0.0.21' } },
   { kind: 'node-out-of-service', node: 'w-1' },
+  { kind: 'node-reporting', node: 'cp-2' },
   { kind: 'node-returned', node: 'w-1' },
   { kind: 'node-settings', node: 'w-1', labels: { disk: 'fast' }, taints: [{ key: 'dedicated', value: 'storage', effect: 'NoSchedule' }], dropLabels: ['old'], dropTaints: [] },
   { kind: 'node-stopped', units: ['kubelet.service', 'containerd.service'], items: [], others: ['moby/a1'] },
@@ -230,6 +231,7 @@ it('says each action in words', () => {
     restart the kubelet of w-1, which then registers the node again
     record machines that stay as they are: w-1
     let the pods and volumes of w-1, which is down, start elsewhere
+    wait until cp-2 and its pods are Ready again
     let w-1, which an earlier run drained, accept pods again
     remove 1 label from w-1, set 1 label and 1 taint on w-1
     stop kubelet.service, containerd.service, every container of Kubernetes, container moby/a1 of other software
@@ -357,6 +359,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     node-registered | systemctl restart kubelet.service | restarts kubelet.service, after the pods of the deleted Node object have ended
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
     node-out-of-service | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
+    node-reporting | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=cp-2
     node-returned | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache uncordon w-1
     node-settings | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node w-1 --overwrite disk=fast old-
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite dedicated=storage:NoSchedule

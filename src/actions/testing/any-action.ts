@@ -64,6 +64,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, corednsPatch: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
+  'node-reporting': fc.record({ node }),
   'api-serving': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), server: word }),
   'ca-rotation-ended': fc.record({ node }),
   'cas-proven': fc.record({

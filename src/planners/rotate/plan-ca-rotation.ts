@@ -188,7 +188,7 @@ function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Rou
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
   return [
     means({ kind: 'control-plane-cas', node: context.node.name, state: round, components: componentsToRestart(board, context), given }),
-    ...(round === 'issued' ? renewalProofs(context) : [servingProof(context), kubeletAction(context, round)]),
+    ...(round === 'issued' ? renewalProofs(board, context) : [servingProof(context), kubeletAction(context, round)]),
   ];
 }
 

@@ -12,7 +12,7 @@ import { slotId } from '../../plan/plan.ts';
 import { DraftBoard } from '../draft-board.ts';
 import { laneOfNode } from '../scene.ts';
 import { componentsToRestart } from '../settings/plan-certificate-renewal.ts';
-import { gatesOf, servingProof } from '../settings/plan-components.ts';
+import { gatesOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import type { DeployPlan } from '../step-types.ts';
 import { CONTROL_PLANES, after, means } from '../step-types.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
@@ -135,7 +135,11 @@ function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly string[])
       on: { lane: laneOfNode(context) },
       needs: after(...last),
       gates: gatesOf(context, controlPlanesOf(scene)),
-      actions: [means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }), servingProof(context)],
+      actions: [
+        means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }),
+        servingProof(context),
+        ...podsProof(board, context, { goesOn: true }),
+      ],
     });
     last = [step];
   }

@@ -13,7 +13,7 @@ import type { DraftBoard } from '../draft-board.ts';
 import type { Scene } from '../scene.ts';
 import { joinStateOf, laneOfNode } from '../scene.ts';
 import { after, goal, means } from '../step-types.ts';
-import { gatesOf, healthOf, servingProof } from './plan-components.ts';
+import { gatesOf, healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
 
 /** etcd first: the API server needs it. */
@@ -67,7 +67,7 @@ export function renewalActions(board: DraftBoard, context: NodeContext, { areWri
   const components = componentsToRestart(board, context);
   return [
     goal({ kind: 'certificates-renewed', node: context.node.name, components, ...(areWritten && { areWritten }), ...(days !== undefined && { days }) }),
-    ...renewalProofs(context),
+    ...renewalProofs(board, context),
   ];
 }
 
@@ -77,7 +77,7 @@ export function componentsToRestart(board: DraftBoard, context: NodeContext): re
 }
 
 /** Checks which certificates the ports of a control plane show, and that it serves. */
-export function renewalProofs(context: NodeContext): readonly Planned<Action>[] {
+export function renewalProofs(board: DraftBoard, context: NodeContext): readonly Planned<Action>[] {
   const { name, address } = context.node;
   const client = `${PKI_DIR}/etcd/healthcheck-client.crt`;
   const ports = [
@@ -85,7 +85,7 @@ export function renewalProofs(context: NodeContext): readonly Planned<Action>[] 
     { port: 2379, certificate: `${PKI_DIR}/etcd/server.crt`, client },
     { port: 2380, certificate: `${PKI_DIR}/etcd/peer.crt`, client },
   ];
-  return [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports }), servingProof(context)];
+  return [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports }), servingProof(context), ...podsProof(board, context, { goesOn: true })];
 }
 
 function commandOf(board: DraftBoard, context: NodeContext, component: ControlPlaneComponent): readonly string[] {

@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import { serverAt } from '../../facts/audit/addresses.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
-import { fileKey } from '../../facts/keys.ts';
+import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
@@ -10,6 +10,7 @@ import type { ControlPlaneComponent } from '../../model/control-plane-components
 import { parseReported } from '../../model/reported.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
 import { volumesOfApiServer } from '../documents/default-flags.ts';
+import type { DraftBoard } from '../draft-board.ts';
 import { probeHost } from '../files/patches.ts';
 import { planProof } from '../join.ts';
 import type { Scene } from '../scene.ts';
@@ -103,7 +104,7 @@ function planComponent(scene: Scene, context: NodeContext, { component, needs, g
     on: { lane },
     needs,
     gates,
-    actions: [goal(settings), ...(component === 'apiServer' ? [servingProof(context)] : [])],
+    actions: [goal(settings), ...(component === 'apiServer' ? [servingProof(context), ...podsProof(board, context)] : [])],
   });
   return isPlanned ? [id] : [];
 }
@@ -111,6 +112,15 @@ function planComponent(scene: Scene, context: NodeContext, { component, needs, g
 export function servingProof(context: NodeContext): Planned<Action> {
   const { name, address } = context.node;
   return means({ kind: 'api-serving', node: name, address: address.openFor(name), server: urlOf(context) });
+}
+
+/** After the restart of an API server, waits for its node and the pods there. Otherwise, services could lose their pods on two control planes at once. */
+export function podsProof(board: DraftBoard, { node: { name } }: NodeContext, how: { readonly goesOn?: true } = {}): readonly Planned<Action>[] {
+  const wasReady = board.read(
+    undefined,
+    clusterKey(`${name} is Ready`, ({ nodes }) => nodes[name]?.isReady === true, String),
+  );
+  return wasReady === true ? [means({ kind: 'node-reporting', node: name, ...how })] : [];
 }
 
 /** The kubelet uses the same addresses for its health checks (kubeadm util/staticpod). */
