@@ -141,7 +141,7 @@ function nodesText({ rounds }: z.infer<typeof nodeFigures>): readonly [string, .
     'Nodes that join and leave',
     'The cluster has three control planes. `node add` adds the worker, and `apply` makes the other changes, all with `--no-verify`. Each waits up to 30 seconds for an idle host first. The API servers have `shutdown-send-retry-after=true` and `shutdown-delay-duration=5s`. A removal includes the drain and, at its end, the wait until the moved pods are ready on other nodes.',
     markdownTable(['round', 'add a worker', 'remove it', 'add a control plane', 'remove it', 'of it drain', 'of it wait for moved pods', 'the rest', 'stolen'], rows),
-    'All lab machines share the processors of the host, and both changes keep them busy. "Stolen" is the share of processor time that the hypervisor gave to other machines while the worker joined, and while the control plane left.',
+    'All lab machines share the processors of the host, and both changes keep them busy. "Stolen" is the share of processor time that the hypervisor gave to other machines while the worker joined, and while the control plane left. With more than 2 %, the host was not idle.',
   ];
 }
 

@@ -67,11 +67,13 @@ describe('with one of three control planes down', () => {
     expect(await goOn(world, loadedOf(wanted))).toEqual([]);
   });
 
-  it('adds a worker', async () => {
+  it('adds a worker, and waits until it is Ready', async () => {
     const wanted = changed({ nodes: [...plainEntry.nodes, { ...cp4, name: 'w-2', role: 'worker' }] });
     const world = running(wanted, 'cp-2');
-    await applyOn(world, loadedOf(wanted));
+    const { planned, outcome } = await applyOn(world, loadedOf(wanted));
     expect(Object.keys(world.cluster?.nodes ?? {})).toContain('w-2');
+    expect(planned.plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action))).toContainEqual(expect.objectContaining({ kind: 'nodes-ready', nodes: ['w-2'] }));
+    expect(outcome?.failed).toEqual([]);
   });
 
   it('adds a control plane if the dead one leaves in the same run', async () => {

@@ -9,6 +9,7 @@ import { takesSystemPods } from '../../model/system-pods.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
+import { joinStep, proveStep } from '../join.ts';
 import { prepareStep } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
@@ -103,6 +104,20 @@ export function planSettled(scene: Scene, nodes: readonly string[], joins: reado
       goal({ kind: 'nodes-ready', nodes, deadlineSeconds: READY_SECONDS }),
       ...workloads.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
+  });
+  if (board.isRefused(READY_STEP)) planJoinedReady(scene, nodes);
+}
+
+/** While a machine is unreachable, the cluster cannot settle. The run still waits for the nodes that it joins. */
+function planJoinedReady({ board }: Scene, nodes: readonly string[]): void {
+  const joining = nodes.filter((node) => board.has(joinStep(node)));
+  if (joining.length === 0) return;
+  board.add({
+    id: 'cluster/joined-ready',
+    title: 'wait for the new nodes',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(NETWORK_STEP, ...joining.map(proveStep)),
+    actions: [goal({ kind: 'nodes-ready', nodes: joining, deadlineSeconds: READY_SECONDS })],
   });
 }
 
