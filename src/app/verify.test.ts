@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { release } from '../catalogue/catalogue.ts';
 import { AppError } from '../errors/app-error.ts';
-import { readinessScript } from '../facts/observe/cluster-script.ts';
+import { readinessScript } from '../facts/observe/readiness-script.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
 import { encoded, recorded } from '../facts/testing/recorded-answers.ts';
 import { encodeAnswer, podViewWell } from '../facts/pod-view/testing/recorded-pod-view.ts';

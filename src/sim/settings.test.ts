@@ -230,6 +230,17 @@ it('after the restart of an API server, its step waits for the node and its pods
   expect(lastActions).toEqual(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
 });
 
+it('before the restart of an API server, its step waits for the pods of control planes that an earlier run may have changed', async () => {
+  const world = running();
+  const [machine, path] = [world.machine('cp-2'), manifestPath('kube-apiserver')];
+  machine.write(path, machine.text(path).replace('--authorization-mode=Node,RBAC', '--authorization-mode=RBAC'));
+  const { plan } = await planOn(world, loadedOf(cluster));
+  expect(plan.steps.find(({ id }) => id.endsWith('/kube-apiserver'))).toMatchObject({
+    id: 'cp-2/kube-apiserver',
+    actions: { 0: { action: { kind: 'node-reporting', node: 'cp-1' } } },
+  });
+});
+
 describe('an interrupted change of etcd, the API server and the kubelets', () => {
   const loaded = loadedOf(changed({ etcd: { extraArgs: { 'snapshot-count': '5000' } }, extraArgs: { v: '3' }, kubelet: { maxPods: 200 } }));
   let all: readonly number[];

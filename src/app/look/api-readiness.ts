@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { readinessScript } from '../../facts/observe/cluster-script.ts';
+import { readinessScript } from '../../facts/observe/readiness-script.ts';
 import type { Host } from '../../hosts/host.ts';
 
 const READY_TIMEOUT_MS = 15_000;

@@ -34,7 +34,7 @@ describe('an API server may stop', () => {
   it('while all others in reach are ready, each asked by its own address', async () => {
     const { verdict, asked } = judge({ 'cp-1': 'ok', 'cp-3': 'ok' });
     expect(await verdict).toEqual({ open: true });
-    expect(asked.map((script) => /^own=(\S+)$/m.exec(script)?.[1])).toEqual(['10.0.0.11:6443', '10.0.0.13:6443']);
+    expect(asked.map((script) => /^own=([\d.:]+)$/m.exec(script)?.[1])).toEqual(['10.0.0.11:6443', '10.0.0.13:6443']);
   });
 
   it('while one that is away serves nobody anyway', async () => expect(await judge({ 'cp-1': 'away', 'cp-3': 'ok' }).verdict).toEqual({ open: true }));

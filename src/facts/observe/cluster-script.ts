@@ -2,7 +2,6 @@ import { addonPaths } from '../addon-objects.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, etcdctl, kubectl } from '../../shell/kubectl.ts';
-import { quote } from '../../shell/quote.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
@@ -12,7 +11,7 @@ import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { podSection } from '../probes/workloads.ts';
 import { servingRequestsShell } from '../serving-requests.ts';
 import type { ScriptSection } from '../section-script.ts';
-import { OWN_DIRECTORY, sectionScript } from '../section-script.ts';
+import { sectionScript } from '../section-script.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
 const SHARED_CONFIG_MAPS = [
@@ -28,11 +27,11 @@ const SHARED_CONFIG_MAPS = [
 ] as const;
 
 /** Shorter than the time limit of commands that only look. If an API server hangs, kubectl can therefore report it. */
-const TIMEOUT_SECONDS = 5;
+const TIMEOUT = '--request-timeout=5s';
 /** Time that an unreachable member costs before it counts as not healthy. On a busy control plane, even a healthy member may need seconds. */
 const members = (...words: readonly string[]): string => etcdctl('--command-timeout=5s', '-w', 'json', ...words);
 /** kubectl selects fields where only parts of objects may leave the host. */
-const get = (...words: readonly string[]): string => kubectl(`--request-timeout=${TIMEOUT_SECONDS}s`, 'get', ...words);
+const get = (...words: readonly string[]): string => kubectl(TIMEOUT, 'get', ...words);
 
 /** The shared ConfigMaps of `namespace`, and the service of CoreDNS. kubewright reads no other objects. */
 function sharedObjects(namespace: string): string {
@@ -76,10 +75,4 @@ export function etcdScript(): string {
 /** The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often. It starts no kubectl. */
 export function overviewScript(): string {
   return sectionScript([...overviewSections(apiGet), ...etcdMemberSections(members)], API_ACCESS);
-}
-
-/** The script that prints `ok` if an API server is ready. Without the URL of a server, it asks the node's own. */
-export function readinessScript(server: string | undefined): string {
-  const other = server === undefined ? [] : [`own=${quote(server.replace('https://', ''))}`];
-  return [OWN_DIRECTORY, API_ACCESS, ...other, `${apiGet('/readyz')} --max-time ${TIMEOUT_SECONDS} 2> /dev/null || echo no`].join('\n');
 }

@@ -73,6 +73,7 @@ it('waits less where a node is not Ready', () => {
 function questionsFor(top: readonly string[], silent: string): number {
   const script = [
     `d=$(mktemp -d); trap 'wc -l < "$d/calls"; rm -rf "$d"' EXIT; printf %s ${quote(silent)} > "$d/silent"`,
+    `printf '%s\\n' ${quote(NODE_LINES)} > "$d/nodes"`,
     `kubectl() { echo >> "$d/calls"; printf '%s\\n' ${top.map(quote).join(' ')}; }`,
     'sleep() { :; }; seconds_to_wait() { echo 5; }',
     `{ ${awaitMetrics(3)}; } > /dev/null`,
@@ -84,5 +85,6 @@ it.each([
   ['every node has metrics', ['cp-1  9m', 'cp-2  9m', 'w-1  9m'], '', 1],
   ['a node that answers has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], '', 5],
   ['only a silent node has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], 'w-1\n', 1],
+  ['a silent node is not in the file, and another node has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], 'w-9\n', 5],
   ['a silent node has old ones, and another node has none', ['cp-1  9m', 'cp-2  <unknown>', 'w-1  9m'], 'w-1\n', 5],
 ])('the wait for metrics if %s', (_, top, silent, questions) => expect(questionsFor(top, silent)).toBe(questions));

@@ -79,11 +79,12 @@ done`;
 }
 
 /**
- * Waits until metrics-server has metrics of `nodes` nodes, except silent ones, and prints them. Metrics exist after two scrapes of a new node, 15 s apart (metrics-server). With a
+ * Waits until metrics-server has metrics of `nodes` nodes, or of all that are not silent, and prints them. Metrics exist after two scrapes of a new node, 15 s apart (metrics-server). With a
  * silent node, the wait ends when the pods have answered, because metrics-server may have run there.
  */
 export function awaitMetrics(nodes: number): string {
-  return `n=0; most=$(seconds_to_wait); wanted=$((${nodes} - $(wc -l < "$d/silent")))
+  return `n=0; most=$(seconds_to_wait); wanted=${nodes}
+[ ! -s "$d/silent" ] || wanted=$(cut -d'|' -f1 "$d/nodes" | grep -cvxFf "$d/silent")
 while :; do
   out=$(${kubectl('--request-timeout=5s', 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break

@@ -48,8 +48,9 @@ export function planComponents(scene: Scene, contexts: readonly NodeContext[], b
     planned.push(...steps);
     if (!living.includes(context)) continue;
     const gates = gatesOf(context, living);
+    const earlier = living.slice(0, living.indexOf(context)).filter(({ node }) => !planned.includes(`${node.name}/${CONTROL_PLANE_PROGRAMS.apiServer}`));
     const restarted = controlPlaneComponents.flatMap((component) => {
-      const step = planComponent(scene, context, { component, needs: turn(), gates: gates.filter(({ gate }) => GATES[component].includes(gate)) });
+      const step = planComponent(scene, context, { component, earlier, needs: turn(), gates: gates.filter(({ gate }) => GATES[component].includes(gate)) });
       planned.push(...step);
       return step;
     });
@@ -75,11 +76,13 @@ export function gatesOf({ node }: NodeContext, living: readonly NodeContext[]): 
 
 interface ComponentTurn {
   readonly component: ControlPlaneComponent;
+  /** Control planes before this one whose API servers do not restart in this run. A run that failed may have restarted them. */
+  readonly earlier: readonly NodeContext[];
   readonly needs: readonly Need[];
   readonly gates: readonly Gate[];
 }
 
-function planComponent(scene: Scene, context: NodeContext, { component, needs, gates }: ComponentTurn): readonly string[] {
+function planComponent(scene: Scene, context: NodeContext, { component, earlier, needs, gates }: ComponentTurn): readonly string[] {
   const { board, defaults } = scene;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, lane, id] = [manifestPath(program), laneOfNode(context), `${context.node.name}/${program}`];
@@ -104,7 +107,8 @@ function planComponent(scene: Scene, context: NodeContext, { component, needs, g
     on: { lane },
     needs,
     gates,
-    actions: [goal(settings), ...(component === 'apiServer' ? [servingProof(context), ...podsProof(board, context)] : [])],
+    actions:
+      component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), goal(settings), servingProof(context), ...podsProof(board, context)] : [goal(settings)],
   });
   return isPlanned ? [id] : [];
 }

@@ -10,7 +10,7 @@ import { nodeText } from '../documents/shared-text.ts';
 import { identityOf } from '../join.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode, traitsOf } from '../scene.ts';
-import { healthOf, servingProof } from '../settings/plan-components.ts';
+import { healthOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means } from '../step-types.ts';
 import type { Gate } from '../step-types.ts';
@@ -48,6 +48,7 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
         config: upgradeContent(scene, context, { keepsEtcd }),
       }),
       servingProof(context),
+      ...podsProof(board, context, { goesOn: true }),
     ],
   });
 }

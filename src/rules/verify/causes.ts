@@ -63,10 +63,12 @@ export function withoutSymptoms(results: readonly Judged[], lost: readonly strin
   });
   const found = [...ofRules, ...ofLost];
   const isExplained = (node: string | undefined, causes: readonly Found[]): boolean => causes.some((cause) => cause.node === undefined || cause.node === node);
+  // Nothing else explains a lost machine, and this finding replaces all others about it.
+  const isLoss = (code: string, node = ''): boolean => code === nodeReady.code && lost.includes(node);
   return results.map(({ code, findings, unknown }) => {
     const causes = found.filter(({ symptoms }) => isAmong(symptoms, code));
     const keepingPods = found.filter(({ keepsPods }) => keepsPods === true && isAmong(ASKING_PODS, code));
-    return { findings: findings.filter(({ node }) => !isExplained(node, causes)), unknown: unknown.filter(({ node }) => !isExplained(node, keepingPods)) };
+    return { findings: findings.filter(({ node }) => isLoss(code, node) || !isExplained(node, causes)), unknown: unknown.filter(({ node }) => !isExplained(node, keepingPods)) };
   });
 }
 

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { known } from '../../plan/fact.ts';
 import { withMember, withNode } from '../testing/broken-inputs.ts';
 import { healthyClusterFacts, healthyInput, healthyReach, withCluster } from '../testing/healthy-snapshot.ts';
+import { withoutSymptoms } from './causes.ts';
 import type { VerifyInput } from './verify-input.ts';
 import { verifyFindings } from './verify-rules.ts';
 
@@ -45,6 +46,20 @@ it('the other findings stay if the machine answers', () => {
   const input = withoutPower();
   const codes = codesOf({ ...input, snapshot: { ...input.snapshot, hosts: healthyInput.snapshot.hosts } });
   expect(codes).toEqual(['api-endpoint-missing', 'api-not-ready', 'etcd-health', 'network-policies', 'node-not-ready', 'proxy-upstreams', 'replicas-spread']);
+});
+
+it('a machine that refuses sudo is not lost', () => {
+  const input = withoutPower();
+  const hosts = { ...input.snapshot.hosts, ['cp-2' as never]: { ...OFF, code: 'sudo-refused' } };
+  expect(codesOf({ ...input, snapshot: { ...input.snapshot, hosts } })).toContain('etcd-health');
+});
+
+it('an alarm of etcd does not hide a lost machine', () => {
+  const results = [
+    { code: 'etcd-alarm', findings: [{ code: 'etcd-alarm' }], unknown: [] },
+    { code: 'node-not-ready', findings: ['cp-2', 'w-1'].map((node) => ({ code: 'node-not-ready', node })), unknown: [] },
+  ];
+  expect(withoutSymptoms(results as never, ['cp-2']).flatMap(({ findings }) => findings)).toEqual([{ code: 'etcd-alarm' }, { code: 'node-not-ready', node: 'cp-2' }]);
 });
 
 it('a lost machine does not explain a replica that is not ready elsewhere', () => expect(codesOf(withoutPower(0))).toEqual(['node-not-ready', 'replicas-spread']));

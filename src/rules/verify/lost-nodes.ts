@@ -5,5 +5,9 @@ import type { VerifyInput } from './verify-input.ts';
 export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' | 'expected'>): readonly string[] {
   const { cluster } = snapshot;
   if (cluster.state !== 'known') return [];
-  return expected.nodes.map(({ name }) => name).filter((name) => cluster.value.nodes[name]?.isSilent === true && hostOfNode(snapshot, name).state === 'unreachable');
+  const isUnreachable = (name: string): boolean => {
+    const host = hostOfNode(snapshot, name);
+    return host.state === 'unreachable' && host.code !== 'sudo-refused';
+  };
+  return expected.nodes.map(({ name }) => name).filter((name) => cluster.value.nodes[name]?.isSilent === true && isUnreachable(name));
 }
