@@ -207,6 +207,6 @@ describe('in words', () => {
     const returned = [{ name: 'cp-9', address: '10.0.0.19', host: host.value }];
     const status = statusOf(healthyExpected, healthyInput.snapshot, { now, lastRun: run, returned });
     expect(statusSchema.parse(JSON.parse(JSON.stringify(status))).nodes.at(-1)).toMatchObject({ name: 'cp-9', inFile: false, ready: null, reached: true });
-    expect(renderStatus(status, paintFor(false))).toMatch(/cp-9 .*removed, but its machine runs again: wipe it/);
+    expect(renderStatus(status, paintFor(false))).toMatch(/cp-9 .*removed, but its machine runs again .*\nwipe the machine of cp-9 with kubewright reset --node cp-9=/);
   });
 });

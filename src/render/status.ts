@@ -40,14 +40,16 @@ function headOf({ cluster, time, kubernetes, via, endpoint, nodes }: StatusJson,
 
 function nodesTable({ nodes, via }: StatusJson, paint: Paint): string {
   const rows = nodes.map((node) => [node.name, node.role, stateOf(node, via !== null), node.address ?? '', expiryOf(node)]);
-  return renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint);
+  const returned = nodes.filter(({ inFile, reached }) => !inFile && reached);
+  const advice = returned.map(({ name, address }) => `wipe the machine of ${name} with kubewright reset --node ${name}=${address ?? 'ADDRESS'}\n`);
+  return [renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint), ...advice].join('');
 }
 
 /** Services that a node needs to run pods. The table of versions shows which others are stopped. */
 const SERVICES: readonly string[] = ['kubelet', 'containerd', 'api-proxy'];
 
 /** The state as `kubectl get nodes` shows it, then the problems of the node and its machine. */
-function stateOf({ name: own, address, ready, schedulable, conditions, components, reached, inFile }: StatusNodeJson, isApiSeen: boolean): string {
+function stateOf({ ready, schedulable, conditions, components, reached, inFile }: StatusNodeJson, isApiSeen: boolean): string {
   const node = ready === null ? (isApiSeen ? 'not in the cluster' : 'unknown') : ready ? 'Ready' : 'NotReady';
   const stopped = components.filter(({ name, running }) => running === false && SERVICES.includes(name)).map(({ name }) => `${name} is stopped`);
   return [
@@ -55,7 +57,7 @@ function stateOf({ name: own, address, ready, schedulable, conditions, component
     ...(schedulable === false ? ['SchedulingDisabled'] : []),
     ...conditions,
     ...(ready === null ? [] : stopped),
-    ...(inFile ? [] : [reached ? `removed, but its machine runs again: wipe it with kubewright reset --node ${own}=${address ?? 'ADDRESS'}` : 'not in the cluster file']),
+    ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
     ...(reached || !inFile ? [] : ['machine unreachable']),
   ].join(', ');
 }

@@ -64,6 +64,10 @@ it('an alarm of etcd does not hide a lost machine', () => {
 
 it('a lost machine does not explain a replica that is not ready elsewhere', () => expect(codesOf(withoutPower(0))).toEqual(['node-not-ready', 'replicas-spread']));
 
+it.each([{ isReady: false }, { isCordoned: true }, { pressures: ['DiskPressure'] }] as const)('the fix for a node with %j has its name', (state) =>
+  expect(verifyFindings(withNode('w-1', state)).findings.map(({ fix }) => fix)).toEqual([expect.stringMatching(/kubectl (describe node|uncordon) w-1\b/)]),
+);
+
 it('a node without its network plugin gets the command that installs it again', () =>
   expect(verifyFindings(withNode('w-1', { isReady: false, lacksNetwork: true })).findings.map(({ fix }) => fix)).toEqual([
     expect.stringContaining('kubectl -n kube-flannel delete pod --field-selector spec.nodeName=w-1'),

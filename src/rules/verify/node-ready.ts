@@ -5,6 +5,8 @@ import type { Complaint } from '../rule.ts';
 import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
+const fixFor = (node: string): string => `read kubectl describe node ${node}, then journalctl -u kubelet on the node`;
+
 function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
   const members = etcdMembers.state === 'known' ? etcdMembers.value : [];
   const healthy = members.filter(({ isHealthy }) => isHealthy).length;
@@ -19,7 +21,7 @@ function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
 
 function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): Complaint {
   if (lostNodes(input).includes(node)) return ofLostNode(node, cluster);
-  if (cluster.nodes[node]?.lacksNetwork !== true) return { node, evidence: ['its condition Ready is not True'] };
+  if (cluster.nodes[node]?.lacksNetwork !== true) return { node, evidence: ['its condition Ready is not True'], fix: fixFor(node) };
   const fix = input.expected.network.plugin === 'flannel' ? flannelRestart(node) : 'install your network plugin, or read the log of its pod on the node';
   return { node, evidence: ['its condition Ready is not True, because the network plugin is not ready'], fix };
 }
@@ -30,7 +32,7 @@ export const nodeReady: VerifyRule = defineRule({
   severity: 'error',
   title: 'the node is not Ready',
   why: 'it gets no new pods, and after five minutes Kubernetes moves its pods to other nodes',
-  fix: 'read kubectl describe node NODE, then journalctl -u kubelet on the node',
+  fix: fixFor('NODE'),
   judge: (input: VerifyInput) =>
     judgeSeen(input.snapshot.cluster, { what: 'nodes of the cluster' }, (cluster) =>
       input.expected.nodes.flatMap(({ name }) => (cluster.nodes[name]?.isReady === false ? [complaintOf(name, cluster, input)] : [])),
