@@ -1,10 +1,10 @@
-import { READY_STEP, REVOKE_STEP } from './addons/plan-addons.ts';
+import { JOINED_READY_STEP, READY_STEP, REVOKE_STEP } from './addons/plan-addons.ts';
 import { CA_STEP, TOKEN_STEP } from './init.ts';
 import { ADDRESSES_STEP } from './kubelet-certificates.ts';
 import type { DeployAnswer } from './plan-deploy.ts';
 
 /** Steps for the whole cluster that every join of a worker needs. */
-const OF_JOINS: ReadonlySet<string> = new Set([CA_STEP, TOKEN_STEP, ADDRESSES_STEP, READY_STEP, REVOKE_STEP]);
+const OF_JOINS: ReadonlySet<string> = new Set([CA_STEP, TOKEN_STEP, ADDRESSES_STEP, READY_STEP, JOINED_READY_STEP, REVOKE_STEP]);
 
 /**
  * Whether a plan changes the cluster only by the joins of these workers. All other changes through the API may concern every machine. Such a step can also be refused, if its

@@ -27,6 +27,7 @@ const ROLLOUT_SECONDS = 180;
 const NETWORK_STEP = 'cluster/network';
 const METRICS_STEP = 'cluster/metrics-server';
 export const READY_STEP = 'cluster/ready';
+export const JOINED_READY_STEP = 'cluster/joined-ready';
 const DNS_STEP = 'cluster/dns';
 export const REVOKE_STEP = 'cluster/tokens';
 
@@ -113,7 +114,7 @@ function planJoinedReady({ board }: Scene, nodes: readonly string[]): void {
   const joining = nodes.filter((node) => board.has(joinStep(node)));
   if (joining.length === 0) return;
   board.add({
-    id: 'cluster/joined-ready',
+    id: JOINED_READY_STEP,
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(NETWORK_STEP, ...joining.map(proveStep)),
