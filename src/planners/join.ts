@@ -47,15 +47,11 @@ export function planJoin(scene: Scene, context: NodeContext, { needs, api, areMo
     actions: [
       ...(isControlPlane ? secretActions(scene) : []),
       ...(isControlPlane && areMoving ? peerCertificateToJoin(scene, context) : []),
-      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(scene, context, traits), ...(!isControlPlane && { firstImages: firstImages(scene) }) }),
+      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(scene, context, traits) }),
       ...modeActions(node.role, scene.defaults),
     ],
   });
   if (isPlanned) planProof(scene, context, [joinStep(node.name)]);
-}
-
-function firstImages({ release: { images }, wide }: Scene): readonly string[] {
-  return [images.pause, ...(wide.network.plugin === 'flannel' ? [images.flannel, images['flannel-cni-plugin']] : []), images['kube-proxy']];
 }
 
 export const identityOf = (node: string): Gate => ({ gate: 'identity', node, deadlineMs: IDENTITY_DEADLINE_MS });
