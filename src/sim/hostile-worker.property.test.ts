@@ -5,6 +5,7 @@ import { observeStatus } from '../app/look/observe-status.ts';
 import { AppError } from '../errors/app-error.ts';
 import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
 import { laneId } from '../plan/plan.ts';
+import { goal } from '../planners/step-types.ts';
 import type { DeployPlan } from '../planners/step-types.ts';
 import { applyOn, planOn, resetOn } from './deployment.ts';
 import { SimOperator } from './sim-operator.ts';
@@ -27,8 +28,10 @@ function elsewhere({ steps }: DeployPlan): Readonly<Record<string, string>> {
 }
 
 const expected = elsewhere((await planOn(world, grown)).plan);
-/** This step waits for all nodes. The plan leaves it out if one could not be checked. */
-const OF_ALL_NODES = 'cluster/ready';
+const joining = Object.keys(expected).flatMap((id) => /^(.*)\/join$/.exec(id)?.[1] ?? []);
+/** `cluster/ready` waits for all nodes. If one could not be checked, the plan waits only for the honest nodes that join. */
+const { 'cluster/ready': _ofAllNodes, ...others } = expected;
+const withoutOne = { ...others, 'cluster/joined-ready': JSON.stringify([goal({ kind: 'nodes-ready', nodes: joining, deadlineSeconds: 180 })]) };
 
 /** If the worker prevents a plan, the error names it. */
 function namesIt(error: unknown): boolean {
@@ -45,10 +48,11 @@ async function whatIsWrong(behaviour: Behaviour, loaded = grown): Promise<readon
   try {
     const { plan, refused } = await planOn(world, loaded);
     const found = elsewhere(plan);
-    const ids = [...new Set([...Object.keys(expected), ...Object.keys(found)])];
+    const wanted: Readonly<Record<string, string>> = 'cluster/ready' in found ? expected : withoutOne;
+    const ids = [...new Set([...Object.keys(wanted), ...Object.keys(found)])];
     const isTold = refused.length > 0 || world.said.some((line) => line.includes(HOSTILE)) || plan.steps.some(({ on }) => 'lane' in on && on.lane === HOSTILE);
     return [
-      ...ids.filter((id) => found[id] !== expected[id] && !(id === OF_ALL_NODES && found[id] === undefined)).map((id) => `${id} is another one`),
+      ...ids.filter((id) => found[id] !== wanted[id]).map((id) => `${id} is another one`),
       ...(behaviour.poses && !isTold ? ['nobody is told of the machine'] : []),
       ...(world.clock.now() - fromMs > MOST_VIRTUAL_MS ? ['it took too long'] : []),
     ];
