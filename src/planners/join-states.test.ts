@@ -231,7 +231,7 @@ describe('a member that cannot be reached', () => {
     const answer = plan(unreachable(died('cp-3', { files: kubeletStarted, node: true }), 'w-1'));
     expect(repairs(answer, 'cp-3')).toBe('forget > clean > join > prove');
     expect(answer.refused.filter(({ lane, id }) => lane !== 'w-1' && !id.startsWith('w-1/')).map(({ id, why }) => `${id}: ${why}`)).toEqual([
-      'cluster/ready: needs w-1/join, which is skipped',
+      'cluster/ready: needs w-1/prepare, which is skipped',
     ]);
   });
 });

@@ -20,3 +20,8 @@ it('blames an edit, and not the file, for a problem that only the edit makes', a
   writeFileSync(path, DEMO_FILE.replace('1.36.3', 'new'));
   await expect(readClusterFile(path, signal, { edits })).rejects.toThrow('has 2 problems');
 });
+
+it('names the node that has the address of a machine to reset', async () => {
+  writeFileSync(path, DEMO_FILE);
+  await expect(readClusterFile(path, signal, { edits: [{ ...edits[0], mayReplace: true }] })).rejects.toThrow('10.0.0.11 is the address of node cp-1, not of w-2');
+});

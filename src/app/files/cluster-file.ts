@@ -71,7 +71,7 @@ export async function readClusterFile(
   const before = await readText(path, signal);
   const after = withEdits(path, before, edits);
   const result = loadCluster(after, path, { minors, home: homedir(), ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
-  if (!result.ok) throw invalid(path, { before, after }, result.problems);
+  if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   const { cluster, warnings } = result;
   for (const source of secretSources(cluster)) if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
   const minor = minorOf(cluster.wide.kubernetesVersion);
@@ -92,9 +92,22 @@ function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'>
   return result.ok ? { unedited: result.cluster } : {};
 }
 
+/** The error for a machine that a command only names, at the address of another node. The user has asked for no edit of the file. */
+function takenAddress(path: string, text: string, edits: readonly NodeEdit[]): AppError | undefined {
+  for (const edit of edits) {
+    if (edit.edit !== 'add' || edit.mayReplace !== true) continue;
+    const { name, address } = edit.node;
+    const owner = uneditedOf(path, text).unedited?.nodes.find((node) => node.name !== name && node.address.openFor(node.name) === address);
+    if (owner !== undefined) return new AppError('usage', `${address} is the address of node ${owner.name}, not of ${name}; nothing was changed`, { hint: 'correct the address' });
+  }
+  return undefined;
+}
+
 /** Says whether the file itself has the problems, or only the edits would make them. */
-function invalid(path: string, { before, after }: EditedText, problems: readonly Problem[]): AppError {
+function invalid(path: string, { before, after }: EditedText, problems: readonly Problem[], edits: readonly NodeEdit[]): AppError {
   if (after === before || !loadCluster(before, path, { minors, home: homedir() }).ok) return clusterFileError(problems);
+  const taken = takenAddress(path, before, edits);
+  if (taken !== undefined) return taken;
   const details = problems.flatMap(formatProblem);
   return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, { details, hint: 'correct the command' });
 }

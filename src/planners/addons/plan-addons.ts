@@ -100,7 +100,7 @@ export function planSettled(scene: Scene, nodes: readonly string[], joins: reado
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
-    needs: [...joins, ...after(DNS_STEP, KUBE_PROXY_STEP, NETWORK_STEP, POLICY_STEP, METRICS_STEP, ...nodes.map(prepareStep))],
+    needs: [...after(...nodes.map(prepareStep)), ...joins, ...after(DNS_STEP, KUBE_PROXY_STEP, NETWORK_STEP, POLICY_STEP, METRICS_STEP)],
     actions: [
       goal({ kind: 'nodes-ready', nodes, deadlineSeconds: READY_SECONDS }),
       ...workloads.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),

@@ -88,7 +88,7 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
   const lane = laneId(node);
   const refuse = (why: string, option?: string): Unsupported => ({
     where: `node ${node}`,
-    why: `it is in the cluster, but not in the file. It cannot leave: ${why}`,
+    why: `this change would remove it from the cluster. It cannot leave: ${why}`,
     ...(option !== undefined && { option }),
   });
   const isDead = context.dead.has(node);

@@ -37,7 +37,7 @@ it('a control plane without power is one finding, with both ways out', () =>
     {
       code: 'node-not-ready',
       node: 'cp-2',
-      evidence: ['its kubelet has stopped reporting', 'its etcd member does not answer, and 2 of 3 members are healthy'],
+      evidence: ['its kubelet has stopped reporting', 'its etcd member does not answer, and 2 of 3 members are healthy. One more failure stops all writes'],
       fix: expect.stringMatching(/^start the machine.*node remove --dead cp-2$/) as string,
     },
   ]));

@@ -1,4 +1,5 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { hasQuorum } from '../../model/quorum.ts';
 import { flannelRestart } from '../flannel-restart.ts';
 import { defineRule, judgeSeen } from '../rule.ts';
 import type { Complaint } from '../rule.ts';
@@ -11,10 +12,11 @@ function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
   const members = etcdMembers.state === 'known' ? etcdMembers.value : [];
   const healthy = members.filter(({ isHealthy }) => isHealthy).length;
   const isMemberDown = members.some(({ name, isHealthy }) => name === node && !isHealthy);
+  const risk = hasQuorum(members.length, healthy - 1) ? '' : '. One more failure stops all writes';
   return {
     node,
     title: 'the node is not Ready, and its machine is unreachable',
-    evidence: ['its kubelet has stopped reporting', ...(isMemberDown ? [`its etcd member does not answer, and ${healthy} of ${members.length} members are healthy`] : [])],
+    evidence: ['its kubelet has stopped reporting', ...(isMemberDown ? [`its etcd member does not answer, and ${healthy} of ${members.length} members are healthy${risk}`] : [])],
     fix: `start the machine, or repair its network. If it will not come back, run kubewright node remove --dead ${node}`,
   };
 }
