@@ -105,9 +105,9 @@ describe('a cluster gets more workers', () => {
   it('one more is added: only it and the control plane are connected to', async () => {
     const { address } = cluster.machine('w-7');
     const log = logSsh(scratchDirectory());
-    const { exitCode, stderr, seconds } = await kubewright(['node', 'add', `w-7=${address}`, '-f', cluster.file, '--yes'], { env: log.env });
+    const { exitCode, stdout, stderr, seconds } = await kubewright(['node', 'add', `w-7=${address}`, '-f', cluster.file, '--yes'], { env: log.env });
     console.log(`one worker more: ${seconds.toFixed(1)} s`);
-    expect(exitCode, stderr).toBe(0);
+    expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     expect(Object.keys(log.roundTrips()).toSorted()).toEqual([cluster.machine('cp-1').address, address].toSorted());
   });
 
