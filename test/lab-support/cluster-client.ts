@@ -31,6 +31,8 @@ export interface ClientFailure {
   readonly atMs: number;
   readonly tookMs: number;
   readonly error: string;
+  /** How far the request came, and whether the client itself stood still. */
+  readonly course?: readonly string[];
 }
 
 export interface ClientReport {

@@ -33,7 +33,7 @@ interface ClusterFile {
   readonly spec: { readonly nodes: readonly { readonly name: string; readonly address: string; readonly role: string }[] };
 }
 
-const inWords = ({ kind, atMs, tookMs, error }: ClientFailure): string => `${new Date(atMs).toISOString()} ${kind}, ${tookMs} ms: ${error}`;
+const inWords = ({ kind, atMs, tookMs, error, course = [] }: ClientFailure): string => `${new Date(atMs).toISOString()} ${kind}, ${tookMs} ms: ${error} (${course.join(', ')})`;
 
 /** Prints the requests and failures of each kind between two reports. Returns the failures. */
 function failuresBetween(before: ClientReport, after: ClientReport): readonly ClientFailure[] {

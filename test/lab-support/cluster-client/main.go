@@ -1,4 +1,5 @@
 // A client in a pod: ten times a second it asks for a name, an HTTP service and the API, each over a connection of its own. It prints a line for each failure, and every second a line of counts.
+// A failure lists how far the request came, and whether the client itself stood still meanwhile.
 // With the path of a ConfigMap, it also patches that about three times a second.
 package main
 
@@ -32,10 +33,40 @@ type line struct {
 	AtMs   int64          `json:"atMs"`
 	TookMs int64          `json:"tookMs"`
 	Error  string         `json:"error,omitempty"`
+	Course []string       `json:"course,omitempty"`
 	Counts map[string]int `json:"counts,omitempty"`
 }
 
+// What happened during one request.
+type course struct {
+	sync.Mutex
+	began  time.Time
+	events []string
+}
+
+func (c *course) note(what string) {
+	c.Lock()
+	defer c.Unlock()
+	c.events = append(c.events, fmt.Sprintf("%s at %d ms", what, time.Since(c.began).Milliseconds()))
+}
+
+func (c *course) trace() *httptrace.ClientTrace {
+	noteOK := func(what string, err error) {
+		if err == nil {
+			c.note(what)
+		}
+	}
+	return &httptrace.ClientTrace{
+		DNSDone:              func(info httptrace.DNSDoneInfo) { noteOK("resolved", info.Err) },
+		ConnectDone:          func(_, _ string, err error) { noteOK("connected", err) },
+		TLSHandshakeDone:     func(_ tls.ConnectionState, err error) { noteOK("TLS", err) },
+		WroteRequest:         func(info httptrace.WroteRequestInfo) { noteOK("sent", info.Err) },
+		GotFirstResponseByte: func() { c.note("answered") },
+	}
+}
+
 var (
+	rounds atomic.Int64
 	lock   sync.Mutex
 	counts = map[string]int{}
 	out    = json.NewEncoder(os.Stdout)
@@ -54,20 +85,19 @@ func main() {
 		},
 		"api": func(ctx context.Context) error { return askAPI(ctx, "/api/v1/namespaces/default", "") },
 	}
-	rounds := 0
 	var writing sync.Mutex
 	for range time.Tick(every) {
 		for kind, try := range tries {
 			go attempt(kind, try)
 		}
 		// One write at a time. Patches of one object would otherwise make each other start again.
-		if len(os.Args) == 4 && rounds%writeEach == 0 && writing.TryLock() {
+		if len(os.Args) == 4 && rounds.Load()%writeEach == 0 && writing.TryLock() {
 			go func() {
 				defer writing.Unlock()
 				attempt("write", func(ctx context.Context) error { return write(ctx, os.Args[3]) })
 			}()
 		}
-		if rounds++; rounds%10 == 0 {
+		if rounds.Add(1)%10 == 0 {
 			say(line{Kind: "counts", AtMs: time.Now().UnixMilli()})
 		}
 	}
@@ -76,13 +106,21 @@ func main() {
 func attempt(kind string, try func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	began := time.Now()
-	err := try(ctx)
+	began, firstRound := time.Now(), rounds.Load()
+	seen := course{began: began}
+	err := try(httptrace.WithClientTrace(ctx, seen.trace()))
+	took := time.Since(began)
+	// The ticker drops rounds while this process gets no processor.
+	if missed := took - time.Duration(rounds.Load()-firstRound)*every; missed > time.Second {
+		seen.note(fmt.Sprintf("the client had stood still for %d ms", missed.Milliseconds()))
+	}
 	lock.Lock()
 	counts[kind]++
 	lock.Unlock()
 	if err != nil {
-		say(line{Kind: kind, AtMs: began.UnixMilli(), TookMs: time.Since(began).Milliseconds(), Error: err.Error()})
+		seen.Lock()
+		defer seen.Unlock()
+		say(line{Kind: kind, AtMs: began.UnixMilli(), TookMs: took.Milliseconds(), Error: err.Error(), Course: seen.events})
 	}
 }
 
