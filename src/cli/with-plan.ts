@@ -75,7 +75,7 @@ export function summaryViewOf({ snapshot: { cluster }, consentsNeeded }: Planned
 /** Reports steps that are not in the plan, because facts that they need were not seen. Steps that several nodes lack for the same reason are reported once. */
 export function sayRefused(terminal: Terminal, refused: PlannedCluster['refused']): void {
   const groups = new Map<string, PlannedCluster['refused'][number][]>();
-  for (const step of refused.filter((each) => !isJoinOfUnchecked(each))) {
+  for (const step of refused.filter(({ isImplied }) => isImplied !== true)) {
     const key = JSON.stringify([withoutNode(step, step.id), withoutNode(step, step.why)]);
     groups.set(key, [...(groups.get(key) ?? []), step]);
   }
@@ -85,11 +85,6 @@ export function sayRefused(terminal: Terminal, refused: PlannedCluster['refused'
     const line = others.length === 0 ? `${first.id}: ${first.why}` : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
     say(terminal, line, 'skipped');
   }
-}
-
-/** A machine that could not be checked may have joined long ago. The line about its preparation says enough. */
-function isJoinOfUnchecked({ id, lane, why }: PlannedCluster['refused'][number]): boolean {
-  return id === `${lane}/join` && why.startsWith(`needs ${lane}/prepare,`);
 }
 
 /** `prepare` for `w-1/prepare`. */

@@ -16,6 +16,8 @@ export interface RefusedStep {
   readonly id: string;
   readonly lane: LaneId | undefined;
   readonly why: string;
+  /** Nobody knows whether the step is needed, and another refused step has the same cause. Users need not see it. */
+  readonly isImplied?: true;
 }
 
 /** A need for a step that no planner had drafted yet. The draft does not wait for it. Either the step is not needed here, or its name is wrong. */
@@ -149,6 +151,12 @@ export class DraftBoard {
   refuse(id: string, lane: LaneId | undefined, why: string): void {
     this.#drafted.add(id);
     this.#refused.set(id, { id, lane, why });
+  }
+
+  /** Refuses a step that may have run long ago, because the step `cause` of its machine is refused. */
+  refuseWith(id: string, lane: LaneId, cause: string): void {
+    this.#drafted.add(id);
+    this.#refused.set(id, { id, lane, why: `needs ${cause}, which is skipped`, isImplied: true });
   }
 
   /** Probes that the drafts so far need. */

@@ -227,6 +227,14 @@ describe('a member that cannot be reached', () => {
     expect(answer.refused.map(({ id }) => id).filter((id) => id.startsWith(`${joining}/`))).toEqual([]);
   });
 
+  it('may have joined long ago, so users see only that its preparation is skipped', () => {
+    const refused = plan(unreachable(living, 'w-1')).refused.filter(({ id }) => id === 'w-1/prepare' || id === 'w-1/join');
+    expect(refused.map(({ id, isImplied }) => [id, isImplied])).toEqual([
+      ['w-1/prepare', undefined],
+      ['w-1/join', true],
+    ]);
+  });
+
   it('is refused alone where it is a worker; a half-done control plane is repaired meanwhile', () => {
     const answer = plan(unreachable(died('cp-3', { files: kubeletStarted, node: true }), 'w-1'));
     expect(repairs(answer, 'cp-3')).toBe('forget > clean > join > prove');

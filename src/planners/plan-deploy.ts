@@ -363,11 +363,8 @@ function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun
     planJoin(scene, context, { needs: after(TOKEN_STEP, CA_STEP, ...SETTINGS_STEPS, ...upgrade, ...api), api });
   for (const context of unseen) {
     const prepare = prepareStep(context.node.name);
-    scene.board.refuse(
-      joinStep(context.node.name),
-      laneOfNode(context),
-      scene.board.isRefused(prepare) ? `needs ${prepare}, which is skipped` : 'could not check whether it has joined',
-    );
+    if (scene.board.isRefused(prepare)) scene.board.refuseWith(joinStep(context.node.name), laneOfNode(context), prepare);
+    else scene.board.refuse(joinStep(context.node.name), laneOfNode(context), 'could not check whether it has joined');
   }
   const first = [...before, ...SETTINGS_STEPS, ...plannedSteps(scene.board, namesOf([...members, ...joining]))];
   planRejoins(scene, leaving.rejoins, { before: first, api, notes: leaving.notes, areMoving });
