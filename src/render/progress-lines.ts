@@ -1,5 +1,6 @@
 import type { EventFields } from '../contract/event.ts';
 import { count } from '../util/count.ts';
+import { OWN_WARNING } from '../util/own-words.ts';
 import { formatDuration } from './duration.ts';
 import type { Part } from './fit.ts';
 import { fitLine, padTo } from './fit.ts';
@@ -50,12 +51,13 @@ function doingWords({ what, isAwaited, sinceMs, usualMs, mostMs }: Doing, nowMs:
 }
 
 /**
- * Lines that stay: steps that have ended, and how. On a terminal, they scroll above the live lines. Elsewhere, they follow the lines about starts and waits.
+ * Lines that stay: warnings, and steps that have ended. On a terminal, they scroll above the live lines. Elsewhere, they follow the lines about starts and waits.
  */
 export function lastingLines(event: EventFields, paint: Paint): readonly string[] {
   if (event.type === 'step.finished') return [line(paint.green, 'done', event, formatDuration(event.durationMs))];
   if (event.type === 'step.failed') return [line(paint.red, 'failed', event, `[${event.code}]`), ...failureLines(event)];
   if (event.type === 'step.skipped') return [line(paint.yellow, 'skipped', event, event.because)];
+  if (event.type === 'action.output' && event.line.startsWith(OWN_WARNING)) return [line(paint.yellow, 'warning', event, event.line.slice(OWN_WARNING.length))];
   if (event.type !== 'run.finished') return [];
   const color = event.result === 'succeeded' ? paint.green : paint.red;
   return [`${color(event.result)}: ${count(event.stepsRun, 'step')} in ${formatDuration(event.durationMs)}`];

@@ -1,5 +1,5 @@
 import type { EventFields } from '../contract/event.ts';
-import { OWN_WORDS } from '../util/own-words.ts';
+import { OWN_WARNING, OWN_WORDS } from '../util/own-words.ts';
 import type { TransferProgress } from './transfer-words.ts';
 import { transferWords } from './transfer-words.ts';
 
@@ -58,7 +58,7 @@ export function reduceProgress(state: ProgressState, event: EventFields): Progre
     case 'step.started':
       return begun(state, event);
     case 'action.output':
-      return event.line.startsWith(OWN_WORDS) ? doing(state, event, { what: event.line.slice(OWN_WORDS.length) }) : state;
+      return event.line.startsWith(OWN_WORDS) && !event.line.startsWith(OWN_WARNING) ? doing(state, event, { what: event.line.slice(OWN_WORDS.length) }) : state;
     case 'transfer.progressed':
       return transferring(state, event);
     case 'action.started':

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
 import type { EventFields } from '../contract/event.ts';
 import type { ProgressOptions } from './progress.ts';
@@ -209,6 +210,20 @@ it('says how long something usually takes, then at most, and passes on only its 
   ]);
   progress.accept(says!);
   expect(shownAt(60_000)).toBe('  cp-1  Prepare the machine  1m 00s  another apt is at work');
+});
+
+it.each([
+  ['a terminal', { isTTY: true, columns: 120 }],
+  ['a log', {}],
+])('keeps a warning of a step that continues, in %s', (_, stream) => {
+  const written: string[] = [];
+  const display = showProgress({ stream: { ...stream, write: (text) => written.push(text) }, format: 'text', env: { NO_COLOR: '1' }, repeat: () => () => undefined });
+  const output = (line: string) => ({ type: 'action.output', ...prepare, action: 0, line }) as const;
+  for (const event of eventsOf([0, { type: 'step.started', ...prepare }], [1, output('warning: of apt')], [2, output('kubewright: warning: CoreDNS is not ready')]))
+    display.accept(event);
+  display.end();
+  const lines = stripVTControlCharacters(written.join('')).split('\n');
+  expect(lines.filter((line) => line.includes('warning'))).toEqual([`warning ${prepare.node}  ${prepare.title}  CoreDNS is not ready`]);
 });
 
 it('says a line beside the events, above the live ones; never among JSON', () => {

@@ -3,3 +3,6 @@
  * fails.
  */
 export const OWN_WORDS = 'kubewright: ';
+
+/** Prefix of script output about a problem despite which the step continues. Such lines stay on the terminal. */
+export const OWN_WARNING = `${OWN_WORDS}warning: `;

@@ -39,5 +39,5 @@ it.each([
   [MARKED, 'cp-2: its kubelet has not reported these pods as Ready again: shop/web-1.'],
 ])('fails with the cause: %j', (state, cause) => expect(run(state)).toMatchObject({ exitCode: 1, said: expect.stringContaining(cause) as string }));
 
-it('only reports the cause if the work must go on', () =>
-  expect(run(MARKED, { goesOn: true })).toMatchObject({ exitCode: 0, said: expect.stringContaining('shop/web-1') as string }));
+it('only warns of the cause if the work must go on', () =>
+  expect(run(MARKED, { goesOn: true })).toMatchObject({ exitCode: 0, said: expect.stringMatching(/^kubewright: warning: cp-2: .*shop\/web-1/m) as string }));

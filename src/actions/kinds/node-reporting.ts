@@ -1,5 +1,6 @@
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 
 /**
@@ -9,7 +10,7 @@ import type { MeansKind } from '../kind.ts';
 export interface NodeReportingAction {
   readonly kind: 'node-reporting';
   readonly node: string;
-  /** At the deadline, the step continues. For work that does more harm half done. */
+  /** At the deadline, the step continues with a warning. For work that does more harm half done. */
   readonly goesOn?: true;
 }
 
@@ -45,7 +46,7 @@ export const nodeReportingKind: MeansKind<NodeReportingAction> = {
   [ -z "$marked" ]
 }
 kw_pause=2 kw_until ${DEADLINE_SECONDS} ${quote(`${node} and its pods to be Ready again`)} is_back || {
-  printf '%s: %s. Read journalctl -u kubelet there. If it shows no error, run systemctl restart kubelet\\n' ${quote(node)} "$why"
+  printf '${goesOn === true ? OWN_WARNING : ''}%s: %s. Read journalctl -u kubelet there. If it shows no error, run systemctl restart kubelet\\n' ${quote(node)} "$why"
   ${goesOn === true ? ':' : 'exit 1'}
 }`,
     inputs: [],
