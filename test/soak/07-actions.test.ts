@@ -11,6 +11,7 @@ import { planCluster } from '../../src/app/plan-cluster.ts';
 import { laneId } from '../../src/plan/plan.ts';
 import { goal } from '../../src/planners/step-types.ts';
 import { ContractRecord, contractFleet } from '../lab-support/contract-host.ts';
+import { KINDS_ELSEWHERE } from '../lab-support/contract-kinds.ts';
 import { leaveHalfJoined } from '../lab-support/half-joined.ts';
 import { kubewright } from '../lab-support/kubewright.ts';
 import { TEST_PACKAGE, TEST_UNIT, offerPackage } from '../lab-support/local-packages.ts';
@@ -18,30 +19,6 @@ import { ask } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
-
-/** Kinds that cannot run on lab machines, each with the reason. */
-const NOT_HERE: Readonly<Record<string, string>> = {
-  module: 'a lab machine has the kernel of its host and no modules of its own: there is nothing to load',
-  ...Object.fromEntries(
-    ['certificates-renewed', 'certificates-written', 'kubelet-client-certificate', 'kubelet-key', 'kubelet-signature', 'port-certificates'].map((kind) => [
-      kind,
-      'the certificates of a new cluster are valid for a year: 27-certificates has it',
-    ]),
-  ),
-  ...Object.fromEntries(
-    [
-      ...['api-serving', 'config-map-entry', 'endpoint-answers', 'kubeconfig-server', 'serving-names', 'static-pod', 'tokens-absent', 'workload-restarted'],
-      'workload-variables-absent',
-    ].map((kind) => [kind, 'a repair of a flawed cluster: no deployment has it']),
-  ),
-  'peer-certificate': 'control planes that get other addresses: 19-nodes has them',
-  ...Object.fromEntries(
-    ['addons-upgraded', 'etcd-saved', 'kubeadm-upgraded', 'kubelet-prepared', 'kubelet-version', 'upgrade-proven'].map((kind) => [kind, 'an upgrade: 23-upgrade has it']),
-  ),
-  ...Object.fromEntries(
-    ['given-back', 'ledger-closed', 'network-cleared', 'node-stopped'].map((kind) => [kind, 'the end of a cluster: 09-reset has them, held against all that is on the machine']),
-  ),
-};
 
 const WITNESS = 'cp-1';
 const never = new AbortController().signal;
@@ -86,7 +63,7 @@ async function actHeld(clusterFile: string, on: string, action: Action, record: 
   throw new Error('the action did not end');
 }
 
-/** Every kind of action must have the effect that it predicts. All kinds run in a small lab of their own, except those with a reason above. */
+/** Every kind of action must have the effect that it predicts. All kinds run in a small lab of their own, except `KINDS_ELSEWHERE`. */
 describe('every kind of action leaves what it predicts', () => {
   const record = new ContractRecord();
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
@@ -123,7 +100,7 @@ describe('every kind of action leaves what it predicts', () => {
     expect((await ask(worker, `systemctl is-active ${TEST_UNIT}; systemctl is-enabled ${TEST_UNIT}; ls /usr/sbin/policy-rc.d`)).stdout).toBe('inactive\nmasked\n');
   });
 
-  it('and none is left out', () => expect([...record.kinds, ...Object.keys(NOT_HERE)].toSorted()).toEqual(actionKinds.toSorted()));
+  it('and none is left out', () => expect([...record.kinds, ...KINDS_ELSEWHERE].toSorted()).toEqual(actionKinds.toSorted()));
 
   it('verify confirms what was deployed and repaired', async () => {
     const { exitCode, stdout, stderr } = await kubewright(['verify', '-f', clusterFile]);

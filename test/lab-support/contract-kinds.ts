@@ -1,0 +1,38 @@
+import type { Action } from '../../src/actions/action.ts';
+
+type Kind = Action['kind'];
+
+/** Kinds that `07-actions` runs in addition to those of a deployment: the repair of a join, and labels. */
+export const KINDS_AFTER_DEPLOYMENT: readonly Kind[] = ['kubeadm-reset', 'member-absent', 'node-absent', 'node-settings', 'token-create'];
+
+/** Kinds that `07-actions` does not compare with their predictions, by the work that needs them. */
+const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
+  'kernel modules, which lab machines share with their host': ['module'],
+  'used machines': ['leftovers-cleared'],
+  'removals and moves': [
+    'connections-forgotten',
+    'control-plane-retired',
+    'departed-nodes',
+    'endpoint-absent',
+    'node-drained',
+    'node-out-of-service',
+    'node-returned',
+    'peer-certificate',
+  ],
+  'changes of settings': ['component-settings', 'kubeadm-addon', 'kubelet-settings', 'node-reporting', 'objects-absent', 'shared-entry', 'unit-absent'],
+  'damaged nodes': ['control-plane-marked', 'kubeadm-manifest', 'node-registered'],
+  'repairs of audit': [
+    ...(['api-serving', 'config-map-entry', 'endpoint-answers', 'kubeconfig-server', 'serving-names', 'static-pod', 'tokens-absent'] as const),
+    ...(['workload-restarted', 'workload-variables-absent'] as const),
+  ],
+  upgrades: ['addons-upgraded', 'etcd-saved', 'kubeadm-upgraded', 'kubelet-prepared', 'kubelet-version', 'upgrade-proven'],
+  'renewals of certificates': ['certificates-renewed', 'certificates-written', 'kubelet-client-certificate', 'kubelet-key', 'kubelet-signature', 'port-certificates'],
+  'rotations of the CAs': ['admin-login', 'api-clients-restarted', 'ca-rotation-ended', 'cas-proven', 'control-plane-cas', 'kubelet-cas', 'new-cas', 'pod-cas', 'published-cas'],
+  'rotations of the key for tokens': ['controllers-restarted', 'new-sa-key', 'pod-tokens', 'sa-key-rotation-ended', 'sa-keys', 'sa-keys-proven', 'secret-tokens', 'tokens-read'],
+  'rotations of the key for Secrets': ['encryption-keys', 'encryption-secret', 'secrets-encrypted'],
+  'maintenance of etcd': ['etcd-alarm-absent', 'etcd-compacted', 'etcd-defragmented'],
+  'recovery and restore': ['etcd-alone', 'etcd-restored', 'etcd-set-aside', 'node-set-aside'],
+  reset: ['given-back', 'ledger-closed', 'network-cleared', 'node-stopped'],
+};
+
+export const KINDS_ELSEWHERE: readonly Kind[] = Object.values(BY_WORK).flat();
