@@ -45,11 +45,23 @@ it.each([
   expect([verification.exitCode, verification.report.ok, looked()]).toEqual([exitCode, exitCode === 0, looks]);
 });
 
+it('looks again if the first look outlasts the time, because most of its facts are from its start', async () => {
+  const { after, looks } = verifying(ill, well);
+  const verify = async (asked: VerifyRequest): Promise<ReportJson> => {
+    await after!.clock!.delay(35_000, undefined);
+    return after!.verify!(asked);
+  };
+  expect([(await verifyApplied(request, { ...after, verify })).exitCode, looks()]).toEqual([0, 2]);
+});
+
 it('reports why the checks did not run', async () => {
   const { report } = await verifyApplied(request, verifying(locked).after);
   expect(report.unknown).toEqual([{ what: 'the health of the cluster', why: locked.message, advice: [`next: ${locked.hint}`] }]);
 });
 
-it('passes a defect on', async () => {
-  await expect(verifyApplied(request, verifying(new AppError('internal', 'a defect')).after)).rejects.toThrow('a defect');
+it.each([
+  ['the first', []],
+  ['a later', [ill]],
+])('passes on a defect of %s look', async (_, before) => {
+  await expect(verifyApplied(request, verifying(...before, new AppError('internal', 'a defect')).after)).rejects.toThrow('a defect');
 });

@@ -25,13 +25,14 @@ export interface AfterRun {
 }
 
 /**
- * Checks the cluster after a run. Repeats the checks for a limited time while they find something. If the checks cannot run, the report lists the reason as
- * something that could not be seen.
+ * Checks the cluster after a run. Repeats the checks for a limited time while they find something, and at least once. If the checks cannot run, the report lists the
+ * reason as something that could not be seen.
  */
 export async function verifyApplied(request: VerifyRequest, { verify = verifyCluster, clock }: AfterRun = {}): Promise<Verification> {
-  let last: Verification | undefined;
+  const looks: Verification[] = [];
   const check = async (): Promise<Verification | undefined> => {
-    last = await verifyOnce(request, verify);
+    const last = await verifyOnce(request, verify);
+    looks.push(last);
     return last.exitCode === exitCodes.ok || request.signal.aborted ? last : undefined;
   };
   try {
@@ -43,8 +44,11 @@ export async function verifyApplied(request: VerifyRequest, { verify = verifyClu
       ...(clock !== undefined && { clock }),
     });
   } catch (error) {
+    if (!isExpected(error)) throw error;
+    // The wait for the metrics of a new node can outlast the whole time. The other facts of that look are from its start.
+    if (looks.length === 1 && !request.signal.aborted) return verifyOnce(request, verify);
     // The last report is more useful than a timeout error.
-    return last ?? notVerified(error);
+    return looks.at(-1) ?? notVerified(error);
   }
 }
 
@@ -63,8 +67,10 @@ function exitCodeOf({ unknown, findings }: ReportJson): number {
   return findings.some(({ severity }) => severity === 'error') ? exitCodes.findings : exitCodes.ok;
 }
 
+const isExpected = (error: unknown): error is AppError => error instanceof AppError && error.code !== 'internal';
+
 /** Turns the error into a report. Throws defects of kubewright. */
 function notVerified(error: unknown): Verification {
-  if (!(error instanceof AppError) || error.code === 'internal') throw error;
+  if (!isExpected(error)) throw error;
   return { report: reportJson([], [{ what: 'the health of the cluster', why: error.message, advice: adviceOf(error) }]), exitCode: error.exitCode };
 }
