@@ -95,9 +95,15 @@ function joinedHost({ files, units }: HostFacts, role: 'control-plane' | 'worker
 
 function joinedCluster(cluster: ClusterFacts, node: string, role: 'control-plane' | 'worker'): ClusterFacts {
   const nodes = { ...cluster.nodes, [node]: nodeAfter(node, role === 'control-plane') };
-  if (role === 'worker' || cluster.etcdMembers.state !== 'known') return { ...cluster, nodes };
+  const workloads = withoutPodsOfNewNode(cluster.workloads);
+  if (role === 'worker' || cluster.etcdMembers.state !== 'known') return { ...cluster, nodes, workloads };
   const member = { id: '', name: node, peerURLs: [], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false };
-  return { ...cluster, nodes, etcdMembers: known([...cluster.etcdMembers.value.filter(({ name }) => name !== node), member]) };
+  return { ...cluster, nodes, workloads, etcdMembers: known([...cluster.etcdMembers.value.filter(({ name }) => name !== node), member]) };
+}
+
+/** Each DaemonSet needs one more pod. The node can be Ready before that pod is. */
+function withoutPodsOfNewNode(workloads: ClusterFacts['workloads']): ClusterFacts['workloads'] {
+  return Object.fromEntries(Object.entries(workloads).map(([name, fact]) => [name, name.includes('/DaemonSet/') ? { ...fact, isRolledOut: false } : fact]));
 }
 
 const workload = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };

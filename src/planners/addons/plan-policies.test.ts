@@ -5,7 +5,9 @@ import { planDeploy, plansPolicies } from '../plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, withCluster } from '../testing/living.ts';
+import { livingSnapshot, neverJoined, withCluster } from '../testing/living.ts';
+import { FLANNEL_WORKLOAD } from './flannel.ts';
+import { READY_STEP } from './plan-addons.ts';
 import { POLICY_WORKLOAD } from './policy-objects.ts';
 import { POLICY_STEP } from './plan-policies.ts';
 
@@ -38,6 +40,12 @@ describe('network policies are enforced', () => {
   ])('%s', (_what, policy, snapshot, isEnforced) => {
     expect(stepsFor(policy, snapshot)).toEqual(isEnforced ? ['objects'] : []);
     expect(plansPolicies({ cluster: fileWith(policy), snapshot })).toBe(isEnforced);
+  });
+
+  it.each(['w-1', 'cp-3'])('on %s before the run ends in which it joins', (node) => {
+    const { plan } = planDeploy(inputFor(fileWith('enabled'), neverJoined(enforced, fileWith('enabled'), node)));
+    const awaited = plan.steps.find(({ id }) => id === READY_STEP)?.actions.flatMap(({ action }) => (action.kind === 'rolled-out' ? [action.workload] : []));
+    expect(awaited).toEqual(['kube-system/DaemonSet/kube-proxy', FLANNEL_WORKLOAD, POLICY_WORKLOAD]);
   });
 
   it('until the file switches them off: then the rules go before their controller', () => {
