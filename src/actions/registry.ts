@@ -18,6 +18,7 @@ import { certificatesWrittenKind } from './kinds/certificates-written.ts';
 import { componentSettingsKind } from './kinds/component-settings.ts';
 import { configMapEntryKind } from './kinds/config-map-entry.ts';
 import { controlPlaneRetiredKind } from './kinds/control-plane-retired.ts';
+import { daemonPodsReadyKind } from './kinds/daemon-pods-ready.ts';
 import { departedNodesKind } from './kinds/departed-nodes.ts';
 import { connectionsForgottenKind } from './kinds/connections-forgotten.ts';
 import { endpointAbsentKind } from './kinds/endpoint-absent.ts';
@@ -93,6 +94,7 @@ export const registry = {
   'control-plane-marked': controlPlaneMarkedKind,
   'control-plane-retired': controlPlaneRetiredKind,
   'controllers-restarted': controllersRestartedKind,
+  'daemon-pods-ready': daemonPodsReadyKind,
   'departed-nodes': departedNodesKind,
   'endpoint-absent': endpointAbsentKind,
   'encryption-key': encryptionKeyKind,

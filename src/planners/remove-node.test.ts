@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { Snapshot } from '../facts/snapshot.ts';
 import { unknown } from '../plan/fact.ts';
 import { laneId } from '../plan/plan.ts';
 import { COREDNS_WORKLOAD } from './addons/coredns.ts';
@@ -7,7 +8,7 @@ import { SAVED_STEP } from './remove-node.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
 import { departing } from './testing/departing.ts';
 import { inputFor } from './testing/deploy-input.ts';
-import { livingSnapshot, withCluster } from './testing/living.ts';
+import { livingSnapshot, neverJoined, withCluster } from './testing/living.ts';
 
 const left = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => name !== 'cp-3') });
 const living = departing(livingSnapshot(clusterOf(plainEntry)), 'cp-3');
@@ -48,4 +49,26 @@ it('etcd is saved elsewhere if the last control plane is unreachable', () => {
   const unreached = { ...living, hosts: { ...living.hosts, [laneId('cp-2')]: unknown('no route') } };
   const { plan } = planDeploy(inputFor(left, unreached));
   expect(plan.steps.find(({ id }) => id === SAVED_STEP)).toMatchObject({ on: { lane: 'cp-1' } });
+});
+
+describe('the drain of a node that another one replaces', () => {
+  const workers = (...names: readonly string[]) => names.map((name) => ({ name, address: `10.0.0.2${name.slice(2)}`, role: 'worker' as const, labels: {}, taints: [] }));
+  const withWorkers = (...names: readonly string[]) => clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role !== 'worker'), ...workers(...names)] });
+  const both = withWorkers('w-1', 'w-2');
+  const before = departing(neverJoined(livingSnapshot(both), both, 'w-2'), 'w-1');
+  const drainOn = (snapshot: Snapshot) => planDeploy(inputFor(withWorkers('w-2'), snapshot)).plan.steps.find(({ id }) => id === 'w-1/drain');
+
+  it('waits until the new node can take pods', () => {
+    expect(drainOn(before)?.actions.map(({ action }) => action)).toMatchObject([
+      { kind: 'nodes-ready', nodes: ['w-2'] },
+      { kind: 'daemon-pods-ready', nodes: ['w-2'] },
+      { kind: 'node-drained', node: 'w-1' },
+    ]);
+    expect(drainOn(before)?.needs.map(({ step }) => step)).toContain('w-2/join');
+  });
+
+  it('does not wait if the old node is not Ready either', () => {
+    const unready = withCluster(before, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, isReady: false } } }));
+    expect(drainOn(unready)?.actions.map(({ action }) => action.kind)).toEqual(['node-drained']);
+  });
 });

@@ -1,3 +1,4 @@
+import type { Action } from '../actions/action.ts';
 import type { FactKey } from '../plan/fact.ts';
 import type { EtcdMemberFact } from '../facts/cluster-facts.ts';
 import { clusterKey } from '../facts/keys.ts';
@@ -8,7 +9,8 @@ import type { ProbeRequest } from '../facts/probe-request.ts';
 import { judgeQuorum } from '../model/quorum.ts';
 import { parseReported } from '../model/reported.ts';
 import { laneId } from '../plan/plan.ts';
-import type { Need } from '../plan/plan.ts';
+import type { Need, Planned } from '../plan/plan.ts';
+import { awaitJoined, joinedSoFar } from './await-joined.ts';
 import type { Unsupported } from './changes/change.ts';
 import { needsDrain } from './changes/departures.ts';
 import type { Removal } from './changes/departures.ts';
@@ -64,6 +66,16 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
   return verdict.isPermitted;
 }
 
+const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+
+/** Pods that serve move only when the nodes that joined before can take them. If the node itself is not Ready, the cluster may have no network plugin yet. */
+function drainActions(board: DraftBoard, { node, isDown, isSilent }: Removal): readonly Planned<Action>[] {
+  const isCutOff = isDown || isSilent === true;
+  const joined = isCutOff ? [] : joinedSoFar(board);
+  const waits = joined.length > 0 && board.read(undefined, isReadyKey(node)) === true ? awaitJoined(joined) : [];
+  return [...waits, goal({ kind: 'node-drained', node, ...(isCutOff && { isCutOff }) })];
+}
+
 interface RemovalOrder {
   readonly needs: readonly Need[];
   /** Pods move earlier than the rest. Default: `needs`. */
@@ -82,8 +94,7 @@ export function planRemoval(board: DraftBoard, removal: Removal, { needs, before
   const others = { anyOf: controlPlanesBut(lane) } as const;
   const hasMachine = hostTraces(board.reading(lane)) === 'some';
   const isOrderly = hasMachine && !isDown;
-  const drain = goal({ kind: 'node-drained', node, ...((isDown || removal.isSilent === true) && { isCutOff: true }) });
-  if (hasMachine && needsDrain(removal)) board.add({ id: drainStep(node), title: `drain ${node}`, on: others, needs: beforeDrain, actions: [drain] });
+  if (hasMachine && needsDrain(removal)) board.add({ id: drainStep(node), title: `drain ${node}`, on: others, needs: beforeDrain, actions: drainActions(board, removal) });
   planMember(board, removal, { needs, isOrderly });
   if (hasMachine)
     planMachineReset(board, { node, lane, needs: [...needs, ...after(drainStep(node), memberStep(node))], rejoins: successor !== undefined && lane === laneId(successor) });
@@ -107,7 +118,7 @@ export function planRemoval(board: DraftBoard, removal: Removal, { needs, before
 }
 
 /**
- * Drafts removals one after another. Pods move as soon as all new nodes have joined, and the rest waits until no proxy leads to the old nodes. A machine that cannot be reached does
+ * Drafts removals one after another. Pods move as soon as all new nodes can take them, and the rest waits until no proxy leads to the old nodes. A machine that cannot be reached does
  * not block a removal.
  */
 export function planRemovals(

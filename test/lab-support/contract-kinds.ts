@@ -12,6 +12,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'removals and moves': [
     'connections-forgotten',
     'control-plane-retired',
+    'daemon-pods-ready',
     'departed-nodes',
     'endpoint-absent',
     'node-drained',

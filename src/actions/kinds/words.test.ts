@@ -122,6 +122,7 @@ const examples: readonly Action[] = [
   { kind: 'node-absent', node: 'cp-2' },
   { kind: 'node-drained', node: 'w-1' },
   { kind: 'node-registered', node: 'w-1', hasFlannel: true },
+  { kind: 'daemon-pods-ready', nodes: ['w-1'], workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 180 },
   { kind: 'departed-nodes', nodes: { 'w-1': '10.0.0.21' } },
   { kind: 'node-out-of-service', node: 'w-1' },
   { kind: 'node-reporting', node: 'cp-2' },
@@ -229,6 +230,7 @@ it('says each action in words', () => {
     delete the Node object of cp-2
     move the pods of w-1 to other nodes
     restart the kubelet of w-1, which then registers the node again
+    wait until the pods of the network run on w-1
     record machines that stay as they are: w-1
     let the pods and volumes of w-1, which is down, start elsewhere
     wait until cp-2 and its pods are Ready again
@@ -357,6 +359,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     node-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete node cp-2 --ignore-not-found
     node-drained | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache drain w-1 --ignore-daemonsets --delete-emptydir-data --timeout=600s
     node-registered | systemctl restart kubelet.service | restarts kubelet.service, after the pods of the deleted Node object have ended
+    daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
     node-out-of-service | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
     node-reporting | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=cp-2

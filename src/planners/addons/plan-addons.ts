@@ -7,9 +7,10 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
+import { READY_SECONDS, awaitJoined, joinedSoFar } from '../await-joined.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import { joinStep, proveStep } from '../join.ts';
+import { proveStep } from '../join.ts';
 import { prepareStep } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
@@ -21,7 +22,6 @@ import { digestOf, objectsAction } from './objects-action.ts';
 import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
 import { METRICS_SERVER_COMPANIONS, METRICS_SERVER_WORKLOAD, metricsServerObjects } from './metrics-server.ts';
 
-const READY_SECONDS = 180;
 const ROLLOUT_SECONDS = 180;
 
 const NETWORK_STEP = 'cluster/network';
@@ -106,19 +106,19 @@ export function planSettled(scene: Scene, nodes: readonly string[], joins: reado
       ...workloads.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
   });
-  if (board.isRefused(READY_STEP)) planJoinedReady(scene, nodes);
+  if (board.isRefused(READY_STEP)) planJoinedReady(scene);
 }
 
 /** While a machine is unreachable, the cluster cannot settle. The run still waits for the nodes that it joins. */
-function planJoinedReady({ board }: Scene, nodes: readonly string[]): void {
-  const joining = nodes.filter((node) => board.has(joinStep(node)));
+function planJoinedReady({ board }: Scene): void {
+  const joining = joinedSoFar(board);
   if (joining.length === 0) return;
   board.add({
     id: JOINED_READY_STEP,
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(NETWORK_STEP, ...joining.map(proveStep)),
-    actions: [goal({ kind: 'nodes-ready', nodes: joining, deadlineSeconds: READY_SECONDS })],
+    actions: awaitJoined(joining, goal),
   });
 }
 
