@@ -58,7 +58,7 @@ export function reduceProgress(state: ProgressState, event: EventFields): Progre
     case 'step.started':
       return begun(state, event);
     case 'action.output':
-      return event.line.startsWith(OWN_WORDS) && !event.line.startsWith(OWN_WARNING) ? doing(state, event, { what: event.line.slice(OWN_WORDS.length) }) : state;
+      return isOfWait(event.line) ? doing(state, event, { what: event.line.slice(OWN_WORDS.length) }) : state;
     case 'transfer.progressed':
       return transferring(state, event);
     case 'action.started':
@@ -67,6 +67,8 @@ export function reduceProgress(state: ProgressState, event: EventFields): Progre
       return state;
   }
 }
+
+const isOfWait = (line: string): boolean => line.startsWith(OWN_WORDS) && !line.startsWith(OWN_WARNING);
 
 /** What the workstation sends, and what nodes send to each other. */
 const expectedBytes = ({ sendsBytes = 0, sharesBytes = 0 }: Extract<EventFields, { readonly type: 'run.started' }>): number => sendsBytes + sharesBytes;

@@ -4,5 +4,5 @@
  */
 export const OWN_WORDS = 'kubewright: ';
 
-/** Prefix of script output about a problem despite which the step continues. Such lines stay on the terminal. */
+/** Prefix of script output about a problem that does not stop the step. Such lines stay on the terminal. */
 export const OWN_WARNING = `${OWN_WORDS}warning: `;

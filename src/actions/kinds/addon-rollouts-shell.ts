@@ -1,4 +1,5 @@
 import { kubectl } from '../../shell/kubectl.ts';
+import { quote } from '../../shell/quote.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 
 /** These waits only protect clients. If a node is down, the pods may never be ready, so the run continues with a warning. Its last step judges the add-ons. */
@@ -6,13 +7,17 @@ export const PATIENCE_SECONDS = 60;
 
 const rollout = (workload: string): string => `${kubectl('-n', 'kube-system', 'rollout', 'status', workload, `--timeout=${PATIENCE_SECONDS}s`)} > /dev/null 2>&1`;
 
+/** Users may have removed the workload. */
+const warnOf = (workload: string, words: string): string =>
+  `[ -z "$(${kubectl('-n', 'kube-system', 'get', workload, '--ignore-not-found', '-o', 'name')})" ] || echo ${quote(`${OWN_WARNING}${words}`)}`;
+
 /** Waits for all replicas of CoreDNS. It has no disruption budget, so a drain could evict the only one that is ready. */
-export const AWAIT_COREDNS = `${rollout('deployment/coredns')} || echo '${OWN_WARNING}not all replicas of CoreDNS are ready after ${PATIENCE_SECONDS} s, so lookups of names may fail'`;
+export const AWAIT_COREDNS = `${rollout('deployment/coredns')} || ${warnOf('deployment/coredns', 'not all replicas of CoreDNS are ready, so lookups of names may fail')}`;
 
 /** Waits as long as kube-proxy reaches further nodes. While it restarts on a node, services there still lead to pods that have moved. */
 export const AWAIT_KUBE_PROXY = `reached=
 until ${rollout('daemonset/kube-proxy')}; do
   now=$(${kubectl('-n', 'kube-system', 'get', 'daemonset/kube-proxy', '--ignore-not-found', '-o', 'jsonpath={.status.updatedNumberScheduled}')})
-  [ "$now" != "$reached" ] || { echo '${OWN_WARNING}kube-proxy is not ready on all nodes, so services there may lead to pods that have moved'; break; }
+  [ "$now" != "$reached" ] || { ${warnOf('daemonset/kube-proxy', 'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved')}; break; }
   reached=$now
 done`;
