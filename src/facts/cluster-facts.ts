@@ -28,6 +28,8 @@ export interface NodeFact {
   readonly isSilent?: true;
   /** It is not Ready, and its kubelet names the network plugin as a reason. */
   readonly lacksNetwork?: true;
+  /** Its kubelet reports, and has not reported Ready since it made the Node object. */
+  readonly wasNeverReady?: true;
   /** Absent if there are none. */
   readonly pressures?: readonly NodePressure[];
   /** No new pods are scheduled there, because of `kubectl cordon` or a drain. */

@@ -1,4 +1,5 @@
 import type { Action } from '../actions/action.ts';
+import { clusterKey } from '../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
 import type { Planned } from '../plan/plan.ts';
 import { FLANNEL_WORKLOAD } from './addons/flannel.ts';
@@ -6,19 +7,29 @@ import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
 import type { DraftBoard } from './draft-board.ts';
 import { means } from './step-types.ts';
 
-export const READY_SECONDS = 180;
 const NETWORK_WORKLOADS = [KUBEADM_ADDONS['kube-proxy'].workload, FLANNEL_WORKLOAD, POLICY_WORKLOAD];
+
+const actionsSoFar = (board: DraftBoard): readonly Action[] => board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
 
 /** The nodes that join in the steps so far. */
 export function joinedSoFar(board: DraftBoard): readonly string[] {
-  return board.steps().flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'kubeadm-join' ? [action.node] : [])));
+  return actionsSoFar(board).flatMap((action) => (action.kind === 'kubeadm-join' ? [action.node] : []));
 }
 
-/** Actions that wait until these new nodes can take pods. `as`: the role of the wait for their condition Ready. */
-export function awaitJoined(nodes: readonly string[], as: typeof means = means): readonly Planned<Action>[] {
-  if (nodes.length === 0) return [];
-  return [
-    as({ kind: 'nodes-ready', nodes, deadlineSeconds: READY_SECONDS }),
-    means({ kind: 'daemon-pods-ready', nodes, workloads: NETWORK_WORKLOADS, deadlineSeconds: READY_SECONDS }),
-  ];
+const neverReadyKey = clusterKey(
+  'nodes that were never Ready',
+  ({ nodes }) => Object.values(nodes).flatMap(({ name, wasNeverReady }) => (wasNeverReady === true ? [name] : [])),
+  (names) => names.join(' ') || 'none',
+);
+
+/** New nodes for which no step waits yet: those that join in the steps so far, and these members if they were never Ready. A run may have ended after their join. */
+export function unawaitedNodes(board: DraftBoard, members: readonly string[]): readonly string[] {
+  const awaited = new Set(actionsSoFar(board).flatMap((action) => (action.kind === 'daemon-pods-ready' ? [action.node] : [])));
+  const neverReady = (board.read(undefined, neverReadyKey) ?? []).filter((name) => members.includes(name));
+  return [...neverReady, ...joinedSoFar(board)].filter((name) => !awaited.has(name));
+}
+
+/** Waits until a new node can take pods. The actions name one node, so that `apply --plan` recognises them when other nodes have joined. `as`: the role of the first one. */
+export function awaitNode(node: string, deadlineSeconds: number, as: typeof means): readonly Planned<Action>[] {
+  return [as({ kind: 'nodes-ready', nodes: [node], deadlineSeconds }), means({ kind: 'daemon-pods-ready', node, workloads: NETWORK_WORKLOADS, deadlineSeconds })];
 }

@@ -294,7 +294,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   const forgotten = leaving.dead.map(({ node }) => forgetStep(node));
   const old = upgrading === undefined ? [] : oldControlPlanes(scene, [...leaving.forGood, ...rejoins.map(({ removal }) => removal)]);
   const retire = (last: readonly string[]): readonly string[] => {
-    planRemovals(scene.board, { ...leaving, forGood: old }, [...plannedSteps(scene.board, namesOf(standing.members)), ...last]);
+    planRemovals(scene.board, { notes: leaving.notes, forGood: old }, [...plannedSteps(scene.board, namesOf(standing.members)), ...last]);
     return old.map(({ node }) => forgetStep(node));
   };
   const upgrade =
@@ -305,7 +305,8 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   for (const context of concerned) planReturn(scene, context, after(...api));
   for (const context of concerned) planTidy(scene, context);
   for (const context of concerned) planCertificate(scene, context, after(...ADDON_STEPS));
-  planRemovals(scene.board, { ...leaving, forGood: leaving.forGood.filter((removal) => !old.includes(removal)) }, [...plannedSteps(scene.board, names), ...upgrade]);
+  const forGood = leaving.forGood.filter((removal) => !old.includes(removal));
+  planRemovals(scene.board, { notes: leaving.notes, members: namesOf(standing.members), forGood }, [...plannedSteps(scene.board, names), ...upgrade]);
   planForgottenConnections(scene, { contexts, members: standing.members }, leaving.servers);
   // DaemonSets wait for the pods of a node until its object is deleted.
   const settled = [
@@ -367,5 +368,7 @@ function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun
     else scene.board.refuse(joinStep(context.node.name), laneOfNode(context), 'could not check whether it has joined');
   }
   const first = [...before, ...SETTINGS_STEPS, ...plannedSteps(scene.board, namesOf([...members, ...joining]))];
-  planRejoins(scene, leaving.rejoins, { before: first, api, notes: leaving.notes, areMoving });
+  // A drain waits for the labels of new nodes.
+  if (again.length > 0) for (const context of [...members, ...joining]) planNodeSettings(scene, context, after(...api));
+  planRejoins(scene, leaving.rejoins, { before: first, api, members: namesOf(members), notes: leaving.notes, areMoving });
 }

@@ -61,10 +61,24 @@ describe('the drain of a node that another one replaces', () => {
   it('waits until the new node can take pods', () => {
     expect(drainOn(before)?.actions.map(({ action }) => action)).toMatchObject([
       { kind: 'nodes-ready', nodes: ['w-2'] },
-      { kind: 'daemon-pods-ready', nodes: ['w-2'] },
+      { kind: 'daemon-pods-ready', node: 'w-2' },
       { kind: 'node-drained', node: 'w-1' },
     ]);
     expect(drainOn(before)?.needs.map(({ step }) => step)).toContain('w-2/join');
+  });
+
+  it.each([
+    ['waits for a node that an earlier run has joined, if that was never Ready', { wasNeverReady: true }, ['nodes-ready', 'daemon-pods-ready', 'node-drained']],
+    ['does not wait for a node that broke later', {}, ['node-drained']],
+  ] as const)('%s', (_, more, kinds) => {
+    const joined = withCluster(departing(livingSnapshot(both), 'w-1'), ({ nodes }) => ({ nodes: { ...nodes, 'w-2': { ...nodes['w-2']!, isReady: false, ...more } } }));
+    expect(drainOn(joined)?.actions.map(({ action }) => action.kind)).toEqual(kinds);
+  });
+
+  it('waits for the labels of the new node', () => {
+    const labelled = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role !== 'worker'), { ...workers('w-2')[0]!, labels: { disk: 'fast' } }] });
+    const drain = planDeploy(inputFor(labelled, before)).plan.steps.find(({ id }) => id === 'w-1/drain');
+    expect(drain?.needs.map(({ step }) => step)).toContain('w-2/settings');
   });
 
   it('does not wait if the old node is not Ready either', () => {

@@ -1,4 +1,3 @@
-import type { Action } from '../actions/action.ts';
 import type { FactKey } from '../plan/fact.ts';
 import type { EtcdMemberFact } from '../facts/cluster-facts.ts';
 import { clusterKey } from '../facts/keys.ts';
@@ -9,20 +8,23 @@ import type { ProbeRequest } from '../facts/probe-request.ts';
 import { judgeQuorum } from '../model/quorum.ts';
 import { parseReported } from '../model/reported.ts';
 import { laneId } from '../plan/plan.ts';
-import type { Need, Planned } from '../plan/plan.ts';
-import { awaitJoined, joinedSoFar } from './await-joined.ts';
+import type { Need } from '../plan/plan.ts';
+import { awaitNode, unawaitedNodes } from './await-joined.ts';
 import type { Unsupported } from './changes/change.ts';
 import { needsDrain } from './changes/departures.ts';
 import type { Removal } from './changes/departures.ts';
 import type { DraftBoard } from './draft-board.ts';
 import { isProxyStep } from './endpoint.ts';
 import { DEPARTED_STEP } from './plan-departed.ts';
+import { nodeSettingsStep } from './plan-node-settings.ts';
 import { planMachineReset, resetStep } from './reset/plan-machine-reset.ts';
 import { resetProbes } from './reset/plan-reset.ts';
-import { QUORUM_DEADLINE_MS, after, controlPlanesBut, goal } from './step-types.ts';
+import { QUORUM_DEADLINE_MS, after, controlPlanesBut, goal, means } from './step-types.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
+/** With the user's own network plugin, a new node must pull its images first. */
+const NEW_NODE_SECONDS = 600;
 
 /** Probes for the machine of a node that leaves. */
 export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }];
@@ -34,6 +36,9 @@ const retireStep = (node: string): string => `${node}/retire`;
 const memberStep = (node: string): string => `${node}/leave-etcd`;
 export const freeStep = (node: string): string => `${node}/free`;
 export const forgetStep = (node: string): string => `${node}/forget`;
+
+/** Whether a planned step takes the pods or the etcd member from a node, or resets its machine. */
+export const hasRemovalSteps = (board: DraftBoard, node: string): boolean => [drainStep, memberStep, resetStep].some((step) => board.has(step(node)));
 
 /** The address of a node's member, as etcd knows it. The node's own report could name the member of another node. */
 const peerOf = (node: string): FactKey<View, string> =>
@@ -68,18 +73,31 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
 
 const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
 
-/** Pods that serve move only when the nodes that joined before can take them. If the node itself is not Ready, the cluster may have no network plugin yet. */
-function drainActions(board: DraftBoard, { node, isDown, isSilent }: Removal): readonly Planned<Action>[] {
-  const isCutOff = isDown || isSilent === true;
-  const joined = isCutOff ? [] : joinedSoFar(board);
-  const waits = joined.length > 0 && board.read(undefined, isReadyKey(node)) === true ? awaitJoined(joined) : [];
-  return [...waits, goal({ kind: 'node-drained', node, ...(isCutOff && { isCutOff }) })];
+/**
+ * Pods move only when new nodes can take them, with their labels. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
+ * plugin yet.
+ */
+function planDrain(board: DraftBoard, { node, lane, isDown, isSilent }: Removal, needs: readonly Need[], members: readonly string[]): void {
+  const unawaited = unawaitedNodes(board, members);
+  const takers = unawaited.length > 0 && board.read(undefined, isReadyKey(node)) === true ? unawaited : [];
+  board.add({
+    id: drainStep(node),
+    title: `drain ${node}`,
+    on: { anyOf: controlPlanesBut(lane) },
+    needs: [...needs, ...after(...takers.map(nodeSettingsStep).filter((step) => board.has(step)))],
+    actions: [
+      ...takers.flatMap((taker) => awaitNode(taker, NEW_NODE_SECONDS, means)),
+      goal({ kind: 'node-drained', node, ...((isDown || isSilent === true) && { isCutOff: true }) }),
+    ],
+  });
 }
 
 interface RemovalOrder {
   readonly needs: readonly Need[];
   /** Pods move earlier than the rest. Default: `needs`. */
   readonly beforeDrain?: readonly Need[];
+  /** Nodes that stay in the cluster as they are. */
+  readonly members?: readonly string[];
   readonly notes: QuorumNotes;
 }
 
@@ -88,13 +106,13 @@ interface RemovalOrder {
  * member, etcd. Only then its machine is stopped and given back, and its Node object is deleted last. So the next run sees everything that is not done yet. If a node is down, its
  * member goes first, and its pods are freed once nothing runs on its machine.
  */
-export function planRemoval(board: DraftBoard, removal: Removal, { needs, beforeDrain = needs, notes }: RemovalOrder): void {
+export function planRemoval(board: DraftBoard, removal: Removal, { needs, beforeDrain = needs, members = [], notes }: RemovalOrder): void {
   if (!mayLeave(board, removal, notes)) return;
   const { node, lane, isDown, successor } = removal;
   const others = { anyOf: controlPlanesBut(lane) } as const;
   const hasMachine = hostTraces(board.reading(lane)) === 'some';
   const isOrderly = hasMachine && !isDown;
-  if (hasMachine && needsDrain(removal)) board.add({ id: drainStep(node), title: `drain ${node}`, on: others, needs: beforeDrain, actions: drainActions(board, removal) });
+  if (hasMachine && needsDrain(removal)) planDrain(board, removal, beforeDrain, members);
   planMember(board, removal, { needs, isOrderly });
   if (hasMachine)
     planMachineReset(board, { node, lane, needs: [...needs, ...after(drainStep(node), memberStep(node))], rejoins: successor !== undefined && lane === laneId(successor) });
@@ -123,13 +141,13 @@ export function planRemoval(board: DraftBoard, removal: Removal, { needs, before
  */
 export function planRemovals(
   board: DraftBoard,
-  { forGood: removals, notes }: { readonly forGood: readonly Removal[]; readonly notes: QuorumNotes },
+  { forGood: removals, ...order }: { readonly forGood: readonly Removal[] } & Pick<RemovalOrder, 'members' | 'notes'>,
   before: readonly string[],
 ): void {
   const beforeDrain = before.filter((step) => !isProxyStep(step));
   removals.forEach((removal, index) => {
     const earlier = removals.slice(0, index).map(({ node }) => forgetStep(node));
-    planRemoval(board, removal, { needs: after(...before, ...earlier), beforeDrain: after(...beforeDrain, ...earlier), notes });
+    planRemoval(board, removal, { ...order, needs: after(...before, ...earlier), beforeDrain: after(...beforeDrain, ...earlier) });
   });
 }
 

@@ -15,10 +15,10 @@ afterEach(() => root.remove());
 const READY = "echo 'kube-system|DaemonSet|kube-proxy|kube-proxy-a|True|'";
 const STARTING = "echo 'kube-system|DaemonSet|kube-proxy|kube-proxy-b||'";
 
-/** Runs the action for two nodes. For the second one, kubectl runs `first`, and `later` after the first pause. */
+/** Runs the action. kubectl runs `first`, and `later` after the first pause. */
 function run(first: string, later = first) {
-  root.standIn('kubectl', `case "$*" in *=w-1) ${READY} ;; *) if [ "$(cat ${root.at('now')})" = 1000 ]; then ${first}; else ${later}; fi ;; esac`);
-  const action = { kind: 'daemon-pods-ready', nodes: ['w-1', 'w-2'], workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 120 } as const;
+  root.standIn('kubectl', `if [ "$(cat ${root.at('now')})" = 1000 ]; then ${first}; else ${later}; fi`);
+  const action = { kind: 'daemon-pods-ready', node: 'w-2', workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 120 } as const;
   const { exitCode, output } = root.run([{ role: 'means', action }], {});
   return { exitCode, said: output.join('\n'), pauses: root.calls().filter((call) => call.startsWith('sleep')).length };
 }
@@ -37,6 +37,6 @@ it.each([
 ])('waits while %s', (_, answer) => expect(run(answer, READY)).toEqual({ exitCode: 0, said: '', pauses: 1 }));
 
 it.each([
-  [STARTING, 'these pods on w-2 are not Ready: kube-system/kube-proxy-b.'],
+  [STARTING, 'these pods are not Ready: kube-system/kube-proxy-b.'],
   ['echo connection refused >&2; exit 1', 'connection refused'],
 ])('fails with the cause: %s', (answer, cause) => expect(run(answer)).toMatchObject({ exitCode: 1, said: expect.stringContaining(cause) as string }));

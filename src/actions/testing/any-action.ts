@@ -227,7 +227,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     items: ledgerItems,
     others: fc.subarray(['moby/a1', 'my.own/b-2']),
   }),
-  'daemon-pods-ready': fc.record({ nodes: fc.subarray(['cp-1', 'cp-2', 'w-1'], { minLength: 1 }), workloads: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
+  'daemon-pods-ready': fc.record({ node, workloads: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
   'nodes-ready': fc.record({ nodes: fc.subarray(['cp-1', 'cp-2', 'w-1'], { minLength: 1 }), deadlineSeconds }),
   objects: fc.record({ title: word, objects: text, witness: workload, digest: fc.constantFrom('0123', '89ab') }),
   packages: fc.record({

@@ -309,3 +309,15 @@ it.each([
   const items = [{ metadata: { name: 'w-1' }, spec: {}, status: { conditions: [{ type: 'Ready', status, message }] } }];
   expect(known(parse({ nodes: JSON.stringify({ items }) })).nodes['w-1']!.lacksNetwork).toBe(lacksNetwork);
 });
+
+it.each([
+  ['False', '2026-12-26T10:00:01Z', true],
+  ['False', '2026-12-26T09:59:40Z', true],
+  ['False', '2026-12-26T10:05:00Z', undefined],
+  ['False', 'soon', undefined],
+  ['True', '2026-12-26T10:00:05Z', undefined],
+  ['Unknown', '2026-12-26T10:00:45Z', undefined],
+])('whether a node of 10:00 with Ready=%s since %s was never Ready', (status, lastTransitionTime, wasNeverReady) => {
+  const items = [{ metadata: { name: 'w-1', creationTimestamp: '2026-12-26T10:00:00Z' }, spec: {}, status: { conditions: [{ type: 'Ready', status, lastTransitionTime }] } }];
+  expect(known(parse({ nodes: JSON.stringify({ items }) })).nodes['w-1']!.wasNeverReady).toBe(wasNeverReady);
+});

@@ -14,7 +14,7 @@ const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 /** The fields of API objects that are read here. */
 interface NodeJson {
-  readonly metadata: { readonly name: string; readonly labels?: Record<string, string>; readonly annotations?: Record<string, string> };
+  readonly metadata: { readonly name: string; readonly creationTimestamp?: string; readonly labels?: Record<string, string>; readonly annotations?: Record<string, string> };
   readonly spec: { readonly podCIDR?: string; readonly unschedulable?: boolean; readonly taints?: readonly { key: string; value?: string; effect: string }[] };
   readonly status: {
     readonly conditions?: readonly Condition[];
@@ -65,6 +65,7 @@ function nodeFact(node: NodeJson): NodeFact {
   return {
     name: node.metadata.name,
     ...conditionsOf(node.status.conditions ?? []),
+    ...(wasNeverReady(node) && { wasNeverReady: true }),
     ...(node.spec.unschedulable === true && { isCordoned: true }),
     isControlPlane: CONTROL_PLANE_LABEL in labels,
     internalIPs,
@@ -82,6 +83,15 @@ interface Condition {
   readonly type: string;
   readonly status: string;
   readonly message?: string;
+  readonly lastTransitionTime?: string;
+}
+
+/** The kubelet dates the condition, and the API server dates the object. Preflight lets their clocks differ by 30 s. */
+const REGISTRATION_MS = 60_000;
+
+function wasNeverReady({ metadata, status }: NodeJson): boolean {
+  const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  return ready?.status === 'False' && Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < REGISTRATION_MS;
 }
 
 function conditionsOf(conditions: readonly Condition[]): Pick<NodeFact, 'isReady' | 'isSilent' | 'lacksNetwork' | 'pressures'> {

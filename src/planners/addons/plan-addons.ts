@@ -7,7 +7,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
-import { READY_SECONDS, awaitJoined, joinedSoFar } from '../await-joined.ts';
+import { awaitNode, joinedSoFar } from '../await-joined.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { proveStep } from '../join.ts';
@@ -22,6 +22,7 @@ import { digestOf, objectsAction } from './objects-action.ts';
 import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
 import { METRICS_SERVER_COMPANIONS, METRICS_SERVER_WORKLOAD, metricsServerObjects } from './metrics-server.ts';
 
+const READY_SECONDS = 180;
 const ROLLOUT_SECONDS = 180;
 
 const NETWORK_STEP = 'cluster/network';
@@ -118,7 +119,7 @@ function planJoinedReady({ board }: Scene): void {
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(NETWORK_STEP, ...joining.map(proveStep)),
-    actions: awaitJoined(joining, goal),
+    actions: joining.flatMap((node) => awaitNode(node, READY_SECONDS, goal)),
   });
 }
 
