@@ -7,6 +7,7 @@ import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
 import type { DraftBoard } from './draft-board.ts';
 import { means } from './step-types.ts';
 
+const PODS_SECONDS = 180;
 const NETWORK_WORKLOADS = [KUBEADM_ADDONS['kube-proxy'].workload, FLANNEL_WORKLOAD, POLICY_WORKLOAD];
 
 const actionsSoFar = (board: DraftBoard): readonly Action[] => board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
@@ -29,7 +30,7 @@ export function unawaitedNodes(board: DraftBoard, members: readonly string[]): r
   return [...neverReady, ...joinedSoFar(board)].filter((name) => !awaited.has(name));
 }
 
-/** Waits until a new node can take pods. The actions name one node, so that `apply --plan` recognises them when other nodes have joined. `as`: the role of the first one. */
-export function awaitNode(node: string, deadlineSeconds: number, as: typeof means): readonly Planned<Action>[] {
-  return [as({ kind: 'nodes-ready', nodes: [node], deadlineSeconds }), means({ kind: 'daemon-pods-ready', node, workloads: NETWORK_WORKLOADS, deadlineSeconds })];
+/** Waits for the pods of the network on a node that is Ready. The action names one node, so that `apply --plan` recognises it when other nodes have joined. */
+export function awaitNetworkPods(node: string): Planned<Action> {
+  return means({ kind: 'daemon-pods-ready', node, workloads: NETWORK_WORKLOADS, deadlineSeconds: PODS_SECONDS });
 }

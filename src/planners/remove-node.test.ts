@@ -60,15 +60,15 @@ describe('the drain of a node that another one replaces', () => {
 
   it('waits until the new node can take pods', () => {
     expect(drainOn(before)?.actions.map(({ action }) => action)).toMatchObject([
-      { kind: 'nodes-ready', nodes: ['w-2'] },
       { kind: 'daemon-pods-ready', node: 'w-2' },
       { kind: 'node-drained', node: 'w-1' },
     ]);
+    expect(drainOn(before)?.gates).toMatchObject([{ gate: 'node-ready', node: 'w-2' }]);
     expect(drainOn(before)?.needs.map(({ step }) => step)).toContain('w-2/join');
   });
 
   it.each([
-    ['waits for a node that an earlier run has joined, if that was never Ready', { wasNeverReady: true }, ['nodes-ready', 'daemon-pods-ready', 'node-drained']],
+    ['waits for a node that an earlier run has joined, if that was never Ready', { wasNeverReady: true }, ['daemon-pods-ready', 'node-drained']],
     ['does not wait for a node that broke later', {}, ['node-drained']],
   ] as const)('%s', (_, more, kinds) => {
     const joined = withCluster(departing(livingSnapshot(both), 'w-1'), ({ nodes }) => ({ nodes: { ...nodes, 'w-2': { ...nodes['w-2']!, isReady: false, ...more } } }));
@@ -83,6 +83,6 @@ describe('the drain of a node that another one replaces', () => {
 
   it('does not wait if the old node is not Ready either', () => {
     const unready = withCluster(before, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, isReady: false } } }));
-    expect(drainOn(unready)?.actions.map(({ action }) => action.kind)).toEqual(['node-drained']);
+    expect(drainOn(unready)).toMatchObject({ gates: [], actions: [{ action: { kind: 'node-drained' } }] });
   });
 });

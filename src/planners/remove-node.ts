@@ -9,7 +9,7 @@ import { judgeQuorum } from '../model/quorum.ts';
 import { parseReported } from '../model/reported.ts';
 import { laneId } from '../plan/plan.ts';
 import type { Need } from '../plan/plan.ts';
-import { awaitNode, unawaitedNodes } from './await-joined.ts';
+import { awaitNetworkPods, unawaitedNodes } from './await-joined.ts';
 import type { Unsupported } from './changes/change.ts';
 import { needsDrain } from './changes/departures.ts';
 import type { Removal } from './changes/departures.ts';
@@ -19,12 +19,12 @@ import { DEPARTED_STEP } from './plan-departed.ts';
 import { nodeSettingsStep } from './plan-node-settings.ts';
 import { planMachineReset, resetStep } from './reset/plan-machine-reset.ts';
 import { resetProbes } from './reset/plan-reset.ts';
-import { QUORUM_DEADLINE_MS, after, controlPlanesBut, goal, means } from './step-types.ts';
+import { QUORUM_DEADLINE_MS, after, controlPlanesBut, goal } from './step-types.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
 /** With the user's own network plugin, a new node must pull its images first. */
-const NEW_NODE_SECONDS = 600;
+const NEW_NODE_DEADLINE_MS = 600_000;
 
 /** Probes for the machine of a node that leaves. */
 export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }];
@@ -85,10 +85,9 @@ function planDrain(board: DraftBoard, { node, lane, isDown, isSilent }: Removal,
     title: `drain ${node}`,
     on: { anyOf: controlPlanesBut(lane) },
     needs: [...needs, ...after(...takers.map(nodeSettingsStep).filter((step) => board.has(step)))],
-    actions: [
-      ...takers.flatMap((taker) => awaitNode(taker, NEW_NODE_SECONDS, means)),
-      goal({ kind: 'node-drained', node, ...((isDown || isSilent === true) && { isCutOff: true }) }),
-    ],
+    // A gate shows the reason, and Ctrl-C ends it. A script would keep its node busy, and evict the pods long after the run has ended.
+    gates: takers.map((taker) => ({ gate: 'node-ready', node: taker, deadlineMs: NEW_NODE_DEADLINE_MS })),
+    actions: [...takers.map(awaitNetworkPods), goal({ kind: 'node-drained', node, ...((isDown || isSilent === true) && { isCutOff: true }) })],
   });
 }
 

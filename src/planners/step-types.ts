@@ -14,6 +14,8 @@ export type Gate =
   | { readonly gate: 'etcd-agreed'; readonly nodes: readonly string[]; readonly registered: readonly string[]; readonly deadlineMs: number }
   /** The cluster hears neither from the kubelet of this node nor from its etcd member, so nothing there can still write to its volumes. */
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
+  /** This new node is Ready. */
+  | { readonly gate: 'node-ready'; readonly node: string; readonly deadlineMs: number }
   /** The node has its own identity everywhere. */
   | { readonly gate: 'identity'; readonly node: string; readonly deadlineMs: number }
   /** The API server of this node may stop for a moment. At least one other can be reached, and all that can be reached are ready. */

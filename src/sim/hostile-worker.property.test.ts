@@ -5,7 +5,7 @@ import { observeStatus } from '../app/look/observe-status.ts';
 import { AppError } from '../errors/app-error.ts';
 import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
 import { laneId } from '../plan/plan.ts';
-import { awaitNode } from '../planners/await-joined.ts';
+import { awaitNetworkPods } from '../planners/await-joined.ts';
 import { goal } from '../planners/step-types.ts';
 import type { DeployPlan } from '../planners/step-types.ts';
 import { applyOn, planOn, resetOn } from './deployment.ts';
@@ -32,7 +32,10 @@ const expected = elsewhere((await planOn(world, grown)).plan);
 const joining = Object.keys(expected).flatMap((id) => /^(.*)\/join$/.exec(id)?.[1] ?? []);
 /** `cluster/ready` waits for all nodes. If one could not be checked, the plan waits only for the honest nodes that join. */
 const { 'cluster/ready': _ofAllNodes, ...others } = expected;
-const withoutOne = { ...others, 'cluster/joined-ready': JSON.stringify(joining.flatMap((node) => awaitNode(node, 180, goal))) };
+const withoutOne = {
+  ...others,
+  'cluster/joined-ready': JSON.stringify(joining.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: 180 }), awaitNetworkPods(node)])),
+};
 
 /** If the worker prevents a plan, the error names it. */
 function namesIt(error: unknown): boolean {

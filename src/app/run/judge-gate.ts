@@ -14,6 +14,7 @@ import { joinableVerdict } from './joinable-verdict.ts';
 import { observeHost } from '../look/observe-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
+import { readyVerdict } from './ready-verdict.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({ open: false, why, details, mayOpen: true });
 
@@ -38,6 +39,8 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeEtcd(world, signal, (members) => sparedVerdict(members, gate));
     case 'etcd-agreed':
       return judgeAgreement(gate, world, signal);
+    case 'node-ready':
+      return judgeReady(gate.node, world, signal);
     case 'node-silent':
       return judgeSilent(gate.node, world, signal);
     case 'api-served-without':
@@ -64,6 +67,11 @@ async function judgeEncryption(gate: Extract<Gate, { gate: 'encryption-in-use' }
     return { node, facts };
   });
   return encryptionVerdict(await Promise.all(looks), gate.keys);
+}
+
+async function judgeReady(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
+  const seen = await reader.read(signal);
+  return seen.state === 'known' ? readyVerdict(node, seen.value.nodes[node]) : closed(seen.why);
 }
 
 async function judgeSilent(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {

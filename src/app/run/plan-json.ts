@@ -58,6 +58,8 @@ function gateWords(gate: Gate): string {
       return `etcd keeps its quorum while the member of ${gate.node} restarts`;
     case 'etcd-agreed':
       return 'the members of etcd agree with each other and with the nodes';
+    case 'node-ready':
+      return `the new node ${gate.node} is Ready`;
     case 'node-silent':
       return `the cluster no longer hears from ${gate.node}`;
     case 'api-served-without':

@@ -7,7 +7,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
-import { awaitNode, joinedSoFar } from '../await-joined.ts';
+import { awaitNetworkPods, joinedSoFar } from '../await-joined.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { proveStep } from '../join.ts';
@@ -119,7 +119,7 @@ function planJoinedReady({ board }: Scene): void {
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(NETWORK_STEP, ...joining.map(proveStep)),
-    actions: joining.flatMap((node) => awaitNode(node, READY_SECONDS, goal)),
+    actions: joining.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: READY_SECONDS }), awaitNetworkPods(node)]),
   });
 }
 
