@@ -26,7 +26,7 @@ export function askedBy(script: string): Asked {
   const eachOf = (section: string): readonly string[] => words(new RegExp(`"${section}":"'; \\{ for f in (.*?); do`));
   return {
     texts: words(/"texts":"'; \{ find -L (.*?) -maxdepth/),
-    units: words(/systemctl show --no-pager -p [\w,]+ (.*?) 2>\/dev\/null/),
+    units: words(/systemctl show --no-pager -p [\w,]+ (.*?); echo/),
     certificates: eachOf('certificates'),
     kubeconfigs: eachOf('kubeconfigs'),
   };

@@ -12,6 +12,7 @@ import { kubeconfigShell } from '../probes/kubeconfigs.ts';
 import { processesShell } from '../probes/processes.ts';
 import { packagesShell } from '../probes/packages.ts';
 import { textsShell } from '../probes/file-texts.ts';
+import { unitsShell } from '../probes/units.ts';
 
 /** Processes whose arguments and start times are facts: the components of a cluster and the container runtime. */
 const OBSERVED_PROCESSES = ['containerd', 'etcd', 'haproxy', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'];
@@ -47,7 +48,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
     ['sha256', probes.files.length === 0 ? ':' : each(probes.files, '[ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"') + ' | xargs -0 -r sha256sum'],
     ['texts', probes.texts.length === 0 ? ':' : textsShell(NL_WORDS(probes.texts))],
-    ['units', once(probes.units, 'systemctl show --no-pager -p Id,LoadState,ActiveState,UnitFileState,MainPID')],
+    ['units', probes.units.length === 0 ? ':' : unitsShell(probes.units)],
     ['inputs', each(probes.units, `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`)],
     ['sysctls', probes.sysctls.map(sysctlShell).join('\n') || ':'],
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],

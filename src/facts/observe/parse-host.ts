@@ -1,6 +1,6 @@
 import { known, unknown } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { FileFact, HostFacts, PlatformFacts, UnitFact } from '../host-facts.ts';
+import type { FileFact, HostFacts, PlatformFacts } from '../host-facts.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { parsePreflight } from '../preflight/parse-preflight.ts';
 import { parseLedger } from '../ledger/parse-ledger.ts';
@@ -14,9 +14,10 @@ import { kubeconfigFact, parseKubeconfigs } from '../probes/kubeconfigs.ts';
 import { parsePackages } from '../probes/packages.ts';
 import { parseProcesses } from '../probes/processes.ts';
 import { parseRuns } from '../probes/runs.ts';
-import { decodeBase64, fieldsOf, linesOf, sectionsOf, unitBlocks, unreadable } from './sections.ts';
+import { fieldsOf, linesOf, sectionsOf, unreadable } from './sections.ts';
 import { COMPLETE_MARK } from './host-script.ts';
 import { parseLock } from './parse-lock.ts';
+import { parseUnits } from '../probes/units.ts';
 import { originalDigest } from '../image-copies.ts';
 
 const KIBIBYTE = 1024;
@@ -131,21 +132,6 @@ const wholeText = (text: string, digest: string): string => (sha256(`${text}\0`)
 function linkFact(fields: readonly string[]): FileFact {
   const size = fields.at(-1) ?? '';
   return { type: 'link', target: fields.slice(0, -1).join('|'), targetSizeBytes: /^\d+$/.test(size) ? Number(size) : undefined };
-}
-
-function parseUnits(text: string, inputs: string): Readonly<Record<string, UnitFact>> {
-  const started = new Map(linesOf(inputs).map((line) => fieldsOf(line, 2) as [string, string]));
-  return Object.fromEntries(
-    unitBlocks(text).map(({ id, values }) => {
-      const first = (property: string): string => values(property)[0] ?? '';
-      const recorded = started.get(id);
-      const fact: UnitFact = {
-        ...{ load: first('LoadState'), active: first('ActiveState'), enabled: first('UnitFileState'), mainPid: Number(first('MainPID')) },
-        ...(recorded !== undefined && { startedWith: decodeBase64(recorded) }),
-      };
-      return [id, fact];
-    }),
-  );
 }
 
 /** `ctr images ls` prints REF TYPE DIGEST SIZE PLATFORMS LABELS. The last line shows that the list is complete. */
