@@ -138,6 +138,7 @@ it('waits for a request with one watch, approves it without a pause, and ends th
     env: { PATH: `${root.at('bin')}:${process.env['PATH']}`, RUNTIME_DIRECTORY: root.at('run') },
     timeout: 30_000,
   });
+  expect(root.calls()[0]).toContain('--watch');
   expect(root.calls().at(-1)).toMatch(/certificate approve csr-abcde$/);
   expect(() => process.kill(Number(root.read('pid')), 0)).toThrow('ESRCH');
 });

@@ -92,15 +92,14 @@ look() {
   return "$found"
 }
 
-# Waits for a pending request, at most for a minute. Fails if none has come.
+# Waits for a pending request, at most for a minute. A watch starts with the requests that exist.
 await_request() {
+  [ -e ${ADMIN_CONF} ] || return
   [ -p "$d/events" ] || mkfifo "$d/events" || return
   ${OWN_URL}
   (exec ${kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--watch', '-o', `go-template=${PENDING}`)} \${own:+--server "$own" --tls-server-name kubernetes}) > "$d/events" 2> /dev/null &
   read -r _event < "$d/events"
-  came=$?
   { kill $!; wait $!; } 2> /dev/null
-  return "$came"
 }
 
 printf '[req]\\ndistinguished_name=dn\\nstring_mask=nombstr\\n[dn]\\n' > "$d/openssl.cnf"
@@ -111,9 +110,8 @@ ecdsa_with_sha256=300a06082a8648ce3d040302
 # While requests stay pending, it looks often for a minute, because nodes may be joining, then more and more rarely.
 idle=0
 while :; do
-  if look; then idle=0
-  elif [ -s "$d/requests" ]; then idle=$((idle + 1))
-  else idle=0; if await_request; then look; fi; fi
+  [ "$idle" -gt 0 ] || await_request
+  if look || [ ! -s "$d/requests" ]; then idle=0; else idle=$((idle + 1)); fi
   if [ "$idle" -lt 16 ]; then pause=3; elif [ "$idle" -lt 72 ]; then pause=$((idle - 12)); else pause=60; fi
   sleep "$pause"
 done
