@@ -48,7 +48,7 @@ function rulesFor({ images, upstreamImages }: Release) {
   ] as const;
 }
 
-const whenThere = <const P extends string>(path: P) => ({ exec: { command: ['test', '-e', path] }, periodSeconds: 2, timeoutSeconds: 5 }) as const;
+const whenThere = <const P extends string>(path: P) => ({ exec: { command: ['test', '-e', path] }, periodSeconds: 1, timeoutSeconds: 5 }) as const;
 
 function container(images: Release['images']) {
   return {
@@ -92,7 +92,7 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
       { name: 'KUBERNETES_SERVICE_PORT', value: text`${endpoint.port}` },
     ],
     // This probe runs only until the first rules are in force, because each check starts a process on every node.
-    startupProbe: { ...whenThere('/run/policies/applied'), failureThreshold: 150 },
+    startupProbe: { ...whenThere('/run/policies/applied'), failureThreshold: 300 },
     // The controller writes its rules at least every 5 minutes.
     livenessProbe: {
       exec: { command: ['sh', '-c', '[ ! -e /run/policies/applied ] || find /run/policies/applied -mmin -11 | grep -q .'] },
