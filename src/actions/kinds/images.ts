@@ -41,7 +41,7 @@ function pullShell(image: ImageRef): readonly string[] {
 }
 
 /**
- * On a new node, containerd unpacks an image when the first pod needs it, and several at a time. On others, all images are unpacked now, so that no component waits for that when it
+ * On a new node, an image is unpacked during the join or when the first pod needs it. On others, all images are unpacked now, so that no component waits for that when it
  * restarts. So are the images of a control plane, because control planes join one after another. The archive is as large as all images together, and the host no longer needs it.
  */
 function importShell({ archive: name, blob, images, copies = [] }: ImagesAction): string {

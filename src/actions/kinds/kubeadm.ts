@@ -26,6 +26,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import type { Kind, Progress } from '../kind.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { unpackMeanwhile } from './unpack-images-shell.ts';
 import { WAKE_KUBELET } from './wake-kubelet-shell.ts';
 
 /** `kubeadm init` with this configuration: the cluster exists and this node is its control plane. */
@@ -41,6 +42,8 @@ export interface KubeadmJoinAction {
   readonly node: string;
   readonly role: 'control-plane' | 'worker';
   readonly config: Content;
+  /** Imported images that the first pods of a worker need. */
+  readonly firstImages?: readonly string[];
 }
 
 /** Removes everything of a cluster from the host. It does not change etcd's membership: an earlier step removes the member through another one. */
@@ -76,6 +79,11 @@ function kubeadmScript(verb: 'init' | 'join', config: Content, meanwhile: readon
     ].join('\n'),
     inputs: inputsOf(config),
   };
+}
+
+function nextToJoin({ role, firstImages = [] }: KubeadmJoinAction): readonly string[] {
+  if (role === 'control-plane') return [WAKE_KUBELET];
+  return firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)];
 }
 
 function filesAfter(role: 'control-plane' | 'worker', files: HostFacts['files']): HostFacts['files'] {
@@ -144,7 +152,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   details: ({ config }) => ({ command: 'kubeadm join --config kubeadm.yaml', file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config } }),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
-  script: ({ config, role }) => kubeadmScript('join', config, role === 'control-plane' ? [WAKE_KUBELET] : []),
+  script: (action) => kubeadmScript('join', action.config, nextToJoin(action)),
   startsPods: true,
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),

@@ -160,7 +160,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   ),
   'kubeadm-addon': fc.record({ addon: fc.constantFrom('coredns', 'kube-proxy'), config: content }),
   'kubeadm-init': fc.record({ node, config: content }),
-  'kubeadm-join': fc.record({ node, role: fc.constantFrom('control-plane', 'worker'), config: content }),
+  'kubeadm-join': fc.record({ node, role: fc.constantFrom('control-plane', 'worker'), config: content, firstImages: fc.array(word, { maxLength: 2 }) }),
   'kubeadm-manifest': fc.record({ component: fc.constantFrom('kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'), config: content }),
   'kubeadm-reset': fc.record({ node, endsCluster: fc.boolean() }),
   'kubeadm-upgraded': fc.record({

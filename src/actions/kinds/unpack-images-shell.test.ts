@@ -1,0 +1,40 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { FakeRoot } from '../testing/run-compiled.ts';
+
+// Starts programs, which takes longer on a busy machine.
+vi.setConfig({ testTimeout: 30_000 });
+
+let root: FakeRoot;
+beforeEach(() => {
+  root = new FakeRoot();
+});
+afterEach(() => root.remove());
+
+const LIST = String.raw`printf 'REF TYPE DIGEST SIZE\npause:1 manifest sha256:aa 1 KiB\nproxy:2 manifest sha256:bb 2 MiB\n'`;
+const UNPACKED = ['ctr -n k8s.io snapshots unpack sha256:aa', 'ctr -n k8s.io snapshots unpack sha256:bb'];
+
+/** Joins a worker. `unpack` is what ctr does with an image. */
+function join({ unpack, kubeadm }: Record<'unpack' | 'kubeadm', string>) {
+  root.standIn('ctr', `case "$*" in *' images ls '*) ${LIST} ;; *) ${unpack} ;; esac`);
+  root.standIn('kubeadm', kubeadm);
+  const action = { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: 'head' }], firstImages: ['pause:1', 'proxy:2'] } as const;
+  const { exitCode } = root.run([{ role: 'goal', action }], { head: '' });
+  return { exitCode, calls: root.calls().filter((call) => call.startsWith('ctr')) };
+}
+
+const awaitCall = (words: string) => `timeout 20 sh -c 'until grep -q "${words}" ${root.at('calls')}; do sleep 0.02; done'`;
+
+it('unpacks the first images while kubeadm runs', () => {
+  const ran = join({ unpack: awaitCall('^kubeadm'), kubeadm: awaitCall('unpack sha256:bb') });
+  expect(ran).toEqual({ exitCode: 0, calls: ['ctr -n k8s.io images ls name=="pause:1" name=="proxy:2"', ...UNPACKED] });
+});
+
+it('waits for the images, and keeps the exit code of kubeadm', () => {
+  const { exitCode, calls } = join({ unpack: 'sleep 0.3', kubeadm: 'exit 3' });
+  expect({ exitCode, calls: calls.slice(1) }).toEqual({ exitCode: 3, calls: UNPACKED });
+});
+
+it('joins although an image cannot be unpacked', () => {
+  const { exitCode, calls } = join({ unpack: 'exit 1', kubeadm: ':' });
+  expect({ exitCode, calls: calls.slice(1) }).toEqual({ exitCode: 0, calls: UNPACKED.slice(0, 1) });
+});
