@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { laneId } from '../plan/plan.ts';
 import { paintFor } from '../render/paint.ts';
 import { renderStatus } from '../render/status.ts';
 import { healthyClusterFacts, healthyExpected, healthyInput, withCluster, withHost } from '../rules/testing/healthy-snapshot.ts';
+import { ownerOfThisProcess } from './run/lock-owner.ts';
 import { lastRunOf, statusOf } from './status.ts';
 
 const now = new Date('2026-06-01T00:00:00Z');
@@ -48,6 +50,29 @@ describe('status', () => {
       ['cp-2', false, true],
       ['cp-3', false, true],
     ]);
+  });
+
+  it.each([
+    [{ lacksNetwork: true }, [], 'NotReady, network plugin is not ready  '],
+    [{ isSilent: true }, [], 'NotReady, kubelet does not report  '],
+    [{ isSilent: true }, ['kubelet'], 'NotReady, kubelet is stopped  '],
+  ] as const)('names why a node is not Ready: %o, stopped: %o', (seen, stopped: readonly string[], words) => {
+    const nodes = { ...healthyClusterFacts.nodes, 'w-1': { ...healthyClusterFacts.nodes['w-1']!, isReady: false, ...seen } };
+    const { hosts } = withHost('w-1', ({ processes }) => ({ processes: processes.filter(({ name }) => !stopped.includes(name)) })).snapshot;
+    expect(renderStatus(statusWith({ ...withCluster({ nodes }).snapshot, hosts }), paintFor(false))).toContain(words);
+  });
+
+  it('says how to continue a killed run while its lock still exists, but not while the run is alive', () => {
+    const shown = (owner: string): string => {
+      const lock = { token: 1, runId: 'r', owner, since: '2026-05-31T23:59:00.000Z', expires: '2026-06-01T00:00:20.000Z', isHeld: true };
+      const status = statusOf(healthyExpected, withHost('cp-1', () => ({ lock })).snapshot, { now, lastRun: { ...run, result: null } });
+      return renderStatus(statusSchema.parse(status), paintFor(false));
+    };
+    const killed = shown(ownerOfThisProcess().replace(/\d+$/, `${spawnSync('true').pid}`));
+    expect(killed).toContain('to continue, run kubewright apply');
+    expect(killed).toContain('which has ended. The lock expires at 2026-06-01T00:00:20.000Z');
+    expect(shown(ownerOfThisProcess())).toContain(`locked: cp-1 by ${ownerOfThisProcess()}, since`);
+    expect(shown(ownerOfThisProcess())).not.toContain('to continue');
   });
 
   it('tells what runs in which version, and which certificate expires first', () => {

@@ -10,6 +10,7 @@ import { doubtsAbout } from '../rules/evidence/control-plane-doubts.ts';
 import { endpointServer, expectedOf } from '../rules/verify/expected-cluster.ts';
 import type { ExpectedCluster } from '../rules/verify/expected-cluster.ts';
 import { runningScripts } from './run/collect-runs.ts';
+import { isOursAndDead } from './run/lock-owner.ts';
 import type { Fleet } from './look/observe-fleet.ts';
 import type { StatusSnapshot } from './look/observe-status.ts';
 import { observeStatus } from './look/observe-status.ts';
@@ -81,7 +82,9 @@ export function statusOf(
     lastRun,
     ...(lastRunUnread !== undefined && { lastRunUnread }),
     locks: knownHosts(snapshot).flatMap(([node, { lock }]) =>
-      lock?.isHeld === true ? [{ node, owner: lock.owner, runId: lock.runId, since: lock.since, expires: lock.expires }] : [],
+      lock?.isHeld === true
+        ? [{ node, owner: lock.owner, runId: lock.runId, since: lock.since, expires: lock.expires, ...(isOursAndDead(lock.owner) && { ended: true as const }) }]
+        : [],
     ),
     working: runningScripts(snapshot).map(({ lane, run }) => ({ node: lane, step: run.stepId })),
     unknown: unseenOf(expected, snapshot),

@@ -29,6 +29,10 @@ const node = z.strictObject({
   address: z.string().optional(),
   inFile: z.boolean(),
   ready: z.boolean().nullable().describe('from its Node object; null if there is none, or if unknown'),
+  notReadyBecause: z
+    .enum(['silent', 'network'])
+    .optional()
+    .describe('silent: its kubelet has stopped reporting; network: its network plugin is not ready. Absent for other reasons'),
   schedulable: z.boolean().nullable().describe('false for a cordoned node; null if there is no Node object, or if unknown'),
   conditions: z.array(z.string()).readonly().describe('conditions that keep pods away, such as DiskPressure'),
   reached: z.boolean().describe('whether the machine itself answered'),
@@ -70,7 +74,14 @@ const lastRun = z.strictObject({
 });
 
 const script = z.strictObject({ node: z.string(), step: z.string() });
-const lock = z.strictObject({ node: z.string(), owner: z.string(), runId: z.string(), since: z.string(), expires: z.string() });
+const lock = z.strictObject({
+  node: z.string(),
+  owner: z.string(),
+  runId: z.string(),
+  since: z.string(),
+  expires: z.string(),
+  ended: z.literal(true).optional().describe('the run was on this workstation and has ended. The lock expires by itself'),
+});
 const unseen = z.strictObject({ node: z.string().optional(), what: z.string(), why: z.string() });
 
 /** The answer of `status`. */

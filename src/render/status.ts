@@ -49,17 +49,26 @@ function nodesTable({ nodes, via }: StatusJson, paint: Paint): string {
 const SERVICES: readonly string[] = ['kubelet', 'containerd', 'api-proxy'];
 
 /** The state as `kubectl get nodes` shows it, then the problems of the node and its machine. */
-function stateOf({ ready, schedulable, conditions, components, reached, inFile }: StatusNodeJson, isApiSeen: boolean): string {
+function stateOf(status: StatusNodeJson, isApiSeen: boolean): string {
+  const { ready, schedulable, conditions, reached, inFile } = status;
   const node = ready === null ? (isApiSeen ? 'not in the cluster' : 'unknown') : ready ? 'Ready' : 'NotReady';
-  const stopped = components.filter(({ name, running }) => running === false && SERVICES.includes(name)).map(({ name }) => `${name} is stopped`);
   return [
     node,
     ...(schedulable === false ? ['SchedulingDisabled'] : []),
     ...conditions,
-    ...(ready === null ? [] : stopped),
+    ...(ready === null ? [] : causesOf(status)),
     ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
     ...(reached || !inFile ? [] : ['machine unreachable']),
   ].join(', ');
+}
+
+const REASONS = { silent: 'kubelet does not report', network: 'network plugin is not ready' } as const;
+
+/** What the cluster sees counts only if the machine shows no cause. */
+function causesOf({ components, notReadyBecause, reached, inFile }: StatusNodeJson): readonly string[] {
+  const stopped = components.filter(({ name, running }) => running === false && SERVICES.includes(name)).map(({ name }) => `${name} is stopped`);
+  const isExplained = stopped.length > 0 || (inFile && !reached);
+  return isExplained || notReadyBecause === undefined ? stopped : [REASONS[notReadyBecause]];
 }
 
 function expiryOf({ firstToExpire: first }: StatusNodeJson): string {
@@ -146,8 +155,12 @@ function runLines({ lastRun, lastRunUnread, locks, working, time }: StatusJson, 
   return [
     `last run: ${run}`,
     ...(lastRun?.unfinished ?? []).map((step) => `  started and not finished: ${step}`),
-    ...(lastRun === null || lastRun.command === null || lastRun.result === 'succeeded' || locks.length > 0 ? [] : [`  to continue, run kubewright ${lastRun.command}`]),
-    ...locks.map(({ node, owner, since }) => paint.yellow(`locked: ${node} by ${owner}, since ${since}`)),
+    ...(lastRun === null || lastRun.command === null || lastRun.result === 'succeeded' || locks.some(({ ended }) => ended !== true)
+      ? []
+      : [`  to continue, run kubewright ${lastRun.command}`]),
+    ...locks.map(({ node, owner, since, expires, ended }) =>
+      paint.yellow(`locked: ${node} by ${owner}, ${ended === true ? `which has ended. The lock expires at ${expires}` : `since ${since}`}`),
+    ),
     ...working.map(({ node, step }) => `running: ${node}: ${step}`),
     '',
   ].join('\n');

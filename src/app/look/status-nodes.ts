@@ -67,8 +67,13 @@ function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUploa
 }
 
 /** State according to the Node object. */
-function standingOf(node: NodeFact | undefined): Pick<StatusNodeJson, 'ready' | 'schedulable' | 'conditions'> {
-  return { ready: node?.isReady ?? null, schedulable: node === undefined ? null : node.isCordoned !== true, conditions: node?.pressures ?? [] };
+function standingOf(node: NodeFact | undefined): Pick<StatusNodeJson, 'ready' | 'notReadyBecause' | 'schedulable' | 'conditions'> {
+  return { ready: node?.isReady ?? null, ...reasonOf(node), schedulable: node === undefined ? null : node.isCordoned !== true, conditions: node?.pressures ?? [] };
+}
+
+function reasonOf(node: NodeFact | undefined): Pick<StatusNodeJson, 'notReadyBecause'> {
+  if (node?.isSilent === true) return { notReadyBecause: 'silent' };
+  return node?.lacksNetwork === true ? { notReadyBecause: 'network' } : {};
 }
 
 function ofClusterAlone(node: NodeFact): StatusNodeJson {
