@@ -7,9 +7,9 @@ export const PATIENCE_SECONDS = 60;
 
 const rollout = (workload: string): string => `${kubectl('-n', 'kube-system', 'rollout', 'status', workload, `--timeout=${PATIENCE_SECONDS}s`)} > /dev/null 2>&1`;
 
-/** Users may have removed the workload. */
+/** Users may have removed the workload. If the API does not say so, the warning stays. */
 const warnOf = (workload: string, words: string): string =>
-  `[ -z "$(${kubectl('-n', 'kube-system', 'get', workload, '--ignore-not-found', '-o', 'name')})" ] || echo ${quote(`${OWN_WARNING}${words}`)}`;
+  `[ -z "$(${kubectl('-n', 'kube-system', 'get', workload, '--ignore-not-found', '-o', 'name')} || echo unknown)" ] || echo ${quote(`${OWN_WARNING}${words}`)}`;
 
 /** Waits for all replicas of CoreDNS. It has no disruption budget, so a drain could evict the only one that is ready. */
 export const AWAIT_COREDNS = `${rollout('deployment/coredns')} || ${warnOf('deployment/coredns', 'not all replicas of CoreDNS are ready, so lookups of names may fail')}`;
