@@ -1,13 +1,15 @@
 import type { Action } from '../actions/action.ts';
 import { clusterKey } from '../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
-import type { Planned } from '../plan/plan.ts';
+import type { Need, Planned } from '../plan/plan.ts';
 import { FLANNEL_WORKLOAD } from './addons/flannel.ts';
 import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
 import type { DraftBoard } from './draft-board.ts';
-import { means } from './step-types.ts';
+import { CONTROL_PLANES, after, means } from './step-types.ts';
 
 const PODS_SECONDS = 180;
+/** With the user's own network plugin, a new node must pull its images first. */
+const READY_DEADLINE_MS = 600_000;
 const NETWORK_WORKLOADS = [KUBEADM_ADDONS['kube-proxy'].workload, FLANNEL_WORKLOAD, POLICY_WORKLOAD];
 
 const actionsSoFar = (board: DraftBoard): readonly Action[] => board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
@@ -33,4 +35,25 @@ export function unawaitedNodes(board: DraftBoard, members: readonly string[]): r
 /** Waits for the pods of the network on a node that is Ready. The action names one node, so that `apply --plan` recognises it when other nodes have joined. */
 export function awaitNetworkPods(node: string): Planned<Action> {
   return means({ kind: 'daemon-pods-ready', node, workloads: NETWORK_WORKLOADS, deadlineSeconds: PODS_SECONDS });
+}
+
+const awaitStep = (node: string): string => `${node}/await-pods`;
+
+/**
+ * Offers the steps that wait until new nodes can take pods, and returns their names. They are not a part of the drain, because a script continues after Ctrl-C, and would evict the
+ * pods long after the run has ended. They run one after another, because each occupies a control plane.
+ */
+export function offerAwaits(board: DraftBoard, nodes: readonly string[], needs: readonly Need[]): readonly string[] {
+  const steps = nodes.map(awaitStep);
+  nodes.forEach((node, index) =>
+    board.offerMeans({
+      id: awaitStep(node),
+      title: `wait until ${node} can take pods`,
+      on: { anyOf: CONTROL_PLANES },
+      needs: index === 0 ? needs : after(...steps.slice(index - 1, index)),
+      gates: [{ gate: 'node-ready', node, deadlineMs: READY_DEADLINE_MS }],
+      actions: [awaitNetworkPods(node)],
+    }),
+  );
+  return steps;
 }

@@ -306,7 +306,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   for (const context of concerned) planTidy(scene, context);
   for (const context of concerned) planCertificate(scene, context, after(...ADDON_STEPS));
   const forGood = leaving.forGood.filter((removal) => !old.includes(removal));
-  planRemovals(scene.board, { notes: leaving.notes, members: namesOf(standing.members), forGood }, [...plannedSteps(scene.board, names), ...upgrade]);
+  planRemovals(scene.board, { notes: leaving.notes, members: namesOf([...standing.members, ...standing.unseen]), forGood }, [...plannedSteps(scene.board, names), ...upgrade]);
   planForgottenConnections(scene, { contexts, members: standing.members }, leaving.servers);
   // DaemonSets wait for the pods of a node until its object is deleted.
   const settled = [
@@ -370,5 +370,5 @@ function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun
   const first = [...before, ...SETTINGS_STEPS, ...plannedSteps(scene.board, namesOf([...members, ...joining]))];
   // A drain waits for the labels of new nodes.
   if (again.length > 0) for (const context of [...members, ...joining]) planNodeSettings(scene, context, after(...api));
-  planRejoins(scene, leaving.rejoins, { before: first, api, members: namesOf(members), notes: leaving.notes, areMoving });
+  planRejoins(scene, leaving.rejoins, { before: first, api, members: namesOf([...members, ...unseen]), notes: leaving.notes, areMoving });
 }

@@ -25,7 +25,7 @@ it('each drain waits for the node that came back last, and for its labels', () =
   const { plan, unsupported } = moved(['/etc/kubernetes', '/var/lib/kubelet', '/var/lib/etcd']);
   const drains = plan.steps.filter(({ id }) => id.endsWith('/drain'));
   expect(unsupported).toEqual([]);
-  expect(drains.map(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'daemon-pods-ready' ? [action.node] : [])))).toEqual([[], ['w-1'], ['w-2']]);
+  expect(drains.map(({ needs }) => needs.map(({ step }) => step).filter((step) => step.endsWith('/await-pods')))).toEqual([[], ['w-1/await-pods'], ['w-2/await-pods']]);
   expect(drains.map(({ needs }) => needs.map(({ step }) => step).filter((step) => step.endsWith('/settings')))).toEqual([[], ['w-1/settings'], ['w-2/settings']]);
 });
 

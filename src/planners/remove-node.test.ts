@@ -3,12 +3,13 @@ import type { Snapshot } from '../facts/snapshot.ts';
 import { unknown } from '../plan/fact.ts';
 import { laneId } from '../plan/plan.ts';
 import { COREDNS_WORKLOAD } from './addons/coredns.ts';
+import { FLANNEL_WORKLOAD } from './addons/flannel.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { SAVED_STEP } from './remove-node.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
 import { departing } from './testing/departing.ts';
 import { inputFor } from './testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withCluster } from './testing/living.ts';
+import { livingSnapshot, neverJoined, unreachable, withCluster } from './testing/living.ts';
 
 const left = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => name !== 'cp-3') });
 const living = departing(livingSnapshot(clusterOf(plainEntry)), 'cp-3');
@@ -56,33 +57,53 @@ describe('the drain of a node that another one replaces', () => {
   const withWorkers = (...names: readonly string[]) => clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role !== 'worker'), ...workers(...names)] });
   const both = withWorkers('w-1', 'w-2');
   const before = departing(neverJoined(livingSnapshot(both), both, 'w-2'), 'w-1');
-  const drainOn = (snapshot: Snapshot) => planDeploy(inputFor(withWorkers('w-2'), snapshot)).plan.steps.find(({ id }) => id === 'w-1/drain');
+  const joined = departing(livingSnapshot(both), 'w-1');
+  const withSecond = (more: object) => withCluster(joined, ({ nodes }) => ({ nodes: { ...nodes, 'w-2': { ...nodes['w-2']!, isReady: false, ...more } } }));
 
-  it('waits until the new node can take pods', () => {
-    expect(drainOn(before)?.actions.map(({ action }) => action)).toMatchObject([
-      { kind: 'daemon-pods-ready', node: 'w-2' },
-      { kind: 'node-drained', node: 'w-1' },
-    ]);
-    expect(drainOn(before)?.gates).toMatchObject([{ gate: 'node-ready', node: 'w-2' }]);
-    expect(drainOn(before)?.needs.map(({ step }) => step)).toContain('w-2/join');
+  /** The drain, and the steps of w-2 that it needs. */
+  function drainOn(snapshot: Snapshot, cluster = withWorkers('w-2')) {
+    const { steps } = planDeploy(inputFor(cluster, snapshot)).plan;
+    const drain = steps.find(({ id }) => id === 'w-1/drain')!;
+    return { drain, needed: steps.filter(({ id }) => id.startsWith('w-2/') && drain.needs.some(({ step }) => step === id)) };
+  }
+  const neededBy = (...given: Parameters<typeof drainOn>) => drainOn(...given).needed.map(({ id }) => id);
+
+  it('waits until the new node can take pods, in a step that evicts nothing after an interruption', () => {
+    const { drain, needed } = drainOn(before);
+    const wait = needed.find(({ id }) => id === 'w-2/await-pods');
+    expect(wait).toMatchObject({ gates: [{ gate: 'node-ready', node: 'w-2' }], actions: [{ action: { kind: 'daemon-pods-ready', node: 'w-2' } }] });
+    expect(wait?.needs.map(({ step }) => step)).toContain('w-2/join');
+    expect(drain.actions.map(({ action }) => action.kind)).toEqual(['node-drained']);
   });
 
   it.each([
-    ['waits for a node that an earlier run has joined, if that was never Ready', { wasNeverReady: true }, ['daemon-pods-ready', 'node-drained']],
-    ['does not wait for a node that broke later', {}, ['node-drained']],
-  ] as const)('%s', (_, more, kinds) => {
-    const joined = withCluster(departing(livingSnapshot(both), 'w-1'), ({ nodes }) => ({ nodes: { ...nodes, 'w-2': { ...nodes['w-2']!, isReady: false, ...more } } }));
-    expect(drainOn(joined)?.actions.map(({ action }) => action.kind)).toEqual(kinds);
+    ['waits for a node that an earlier run has joined, if that was never Ready', withSecond({ wasNeverReady: true }), ['w-2/await-pods']],
+    ['waits for it also if its machine is unreachable', unreachable(withSecond({ wasNeverReady: true }), 'w-2'), ['w-2/await-pods']],
+    ['does not wait for a node that broke later', withSecond({}), []],
+  ])('%s', (_, snapshot, steps) => expect(neededBy(snapshot)).toEqual(steps));
+
+  it.each([
+    ['in this run', before],
+    ['in an earlier run', joined],
+  ])('waits for the labels of a node that joins %s', (_, snapshot) => {
+    const labelled = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role !== 'worker'), { ...workers('w-2')[0]!, labels: { disk: 'fast' } }] });
+    expect(neededBy(snapshot, labelled)).toContain('w-2/settings');
   });
 
-  it('waits for the labels of the new node', () => {
-    const labelled = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role !== 'worker'), { ...workers('w-2')[0]!, labels: { disk: 'fast' } }] });
-    const drain = planDeploy(inputFor(labelled, before)).plan.steps.find(({ id }) => id === 'w-1/drain');
-    expect(drain?.needs.map(({ step }) => step)).toContain('w-2/settings');
+  it('waits for several new nodes one after another, and after the pod network is repaired', () => {
+    const all = withWorkers('w-1', 'w-2', 'w-3');
+    const bare = departing(neverJoined(neverJoined(livingSnapshot(all), all, 'w-2'), all, 'w-3'), 'w-1');
+    const snapshot = withCluster(bare, ({ workloads: { [FLANNEL_WORKLOAD]: _deleted, ...workloads } }) => ({ workloads }));
+    const { steps } = planDeploy(inputFor(withWorkers('w-2', 'w-3'), snapshot)).plan;
+    const needsOf = (wanted: string) => steps.find(({ id }) => id === wanted)?.needs.map(({ step }) => step);
+    expect(needsOf('w-2/await-pods')).toEqual(expect.arrayContaining(['cluster/network', 'w-2/join', 'w-3/join']));
+    expect(needsOf('w-3/await-pods')).toEqual(['w-2/await-pods']);
+    expect(needsOf('w-1/drain')).toContain('w-3/await-pods');
   });
 
   it('does not wait if the old node is not Ready either', () => {
     const unready = withCluster(before, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, isReady: false } } }));
-    expect(drainOn(unready)).toMatchObject({ gates: [], actions: [{ action: { kind: 'node-drained' } }] });
+    expect(neededBy(unready)).toContain('w-2/join');
+    expect(neededBy(unready)).not.toContain('w-2/await-pods');
   });
 });

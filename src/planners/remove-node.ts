@@ -9,7 +9,8 @@ import { judgeQuorum } from '../model/quorum.ts';
 import { parseReported } from '../model/reported.ts';
 import { laneId } from '../plan/plan.ts';
 import type { Need } from '../plan/plan.ts';
-import { awaitNetworkPods, unawaitedNodes } from './await-joined.ts';
+import { ADDON_STEPS } from './addons/plan-addons.ts';
+import { offerAwaits, unawaitedNodes } from './await-joined.ts';
 import type { Unsupported } from './changes/change.ts';
 import { needsDrain } from './changes/departures.ts';
 import type { Removal } from './changes/departures.ts';
@@ -23,8 +24,6 @@ import { QUORUM_DEADLINE_MS, after, controlPlanesBut, goal } from './step-types.
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
-/** With the user's own network plugin, a new node must pull its images first. */
-const NEW_NODE_DEADLINE_MS = 600_000;
 
 /** Probes for the machine of a node that leaves. */
 export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }];
@@ -74,20 +73,22 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
 const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
 
 /**
- * Pods move only when new nodes can take them, with their labels. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
+ * Pods move only when new nodes can take them, and all nodes have their labels. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
  * plugin yet.
  */
 function planDrain(board: DraftBoard, { node, lane, isDown, isSilent }: Removal, needs: readonly Need[], members: readonly string[]): void {
   const unawaited = unawaitedNodes(board, members);
-  const takers = unawaited.length > 0 && board.read(undefined, isReadyKey(node)) === true ? unawaited : [];
+  const planned = (steps: readonly string[]): readonly Need[] => after(...new Set(steps.filter((step) => board.has(step))));
+  const labels = planned([...members, ...unawaited].map(nodeSettingsStep));
+  const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
+  // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
+  const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...planned(ADDON_STEPS)]))] : [];
   board.add({
     id: drainStep(node),
     title: `drain ${node}`,
     on: { anyOf: controlPlanesBut(lane) },
-    needs: [...needs, ...after(...takers.map(nodeSettingsStep).filter((step) => board.has(step)))],
-    // A gate shows the reason, and Ctrl-C ends it. A script would keep its node busy, and evict the pods long after the run has ended.
-    gates: takers.map((taker) => ({ gate: 'node-ready', node: taker, deadlineMs: NEW_NODE_DEADLINE_MS })),
-    actions: [...takers.map(awaitNetworkPods), goal({ kind: 'node-drained', node, ...((isDown || isSilent === true) && { isCutOff: true }) })],
+    needs: [...needs, ...first],
+    actions: [goal({ kind: 'node-drained', node, ...((isDown || isSilent === true) && { isCutOff: true }) })],
   });
 }
 
