@@ -25,18 +25,18 @@ async function askOnce(exchange: Exchange): Promise<Answer | AppError> {
   const answer = await collect(answering, exchange.link.target);
   if (answer) return answer;
   throwIfInterrupted(exchange.link.target, exchange.signal);
-  const failure = await answering.session.failure();
+  const failure = await answering.call.failure();
   if (failure.retry === 'never') throw failure;
   return failure;
 }
 
 /** Undefined if the connection is lost before the trailer. */
-async function collect({ session, first, parts }: Contact, target: HostTarget): Promise<Answer | undefined> {
+async function collect({ call, first, parts }: Contact, target: HostTarget): Promise<Answer | undefined> {
   const chunks: Buffer[] = [];
   let size = 0;
-  if (first.type === 'ended') return { output: first.rest, outcome: first.outcome, remarks: await session.remarks() };
+  if (first.type === 'ended') return { output: first.rest, outcome: first.outcome, remarks: await call.remarks() };
   for await (const part of parts) {
-    if (part.type === 'ended') return { output: Buffer.concat([...chunks, part.rest]), outcome: part.outcome, remarks: await session.remarks() };
+    if (part.type === 'ended') return { output: Buffer.concat([...chunks, part.rest]), outcome: part.outcome, remarks: await call.remarks() };
     if (part.type !== 'lines') continue;
     size += part.bytes.length;
     if (size > ANSWER_LIMIT_BYTES) throw tooMuch(target);

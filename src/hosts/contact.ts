@@ -8,7 +8,7 @@ import { encodeFrame } from './frame.ts';
 import type { HostTarget } from './host.ts';
 import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
-import type { SshSession } from './ssh-session.ts';
+import type { SshCall } from './ssh-call.ts';
 
 const RECONNECT_EVERY_MS = 500;
 /** Maximum size of an answer, and of one line in it. */
@@ -19,40 +19,47 @@ export type Request = (nonce: string) => Frame;
 
 /** A request that the host has started to answer. */
 export interface Contact extends AsyncDisposable {
-  readonly session: SshSession;
+  readonly call: SshCall;
   readonly first: AnswerPart;
   /** The parts after the first one. If the connection is lost, they end without `ended`. */
   readonly parts: AsyncGenerator<AnswerPart>;
 }
 
-/** A request over an open connection. `keepInput` leaves standard input open, because more data follows the frame. */
+/** A request over an open connection. */
 export interface Exchange {
   readonly link: SshLink;
   readonly request: Request;
   readonly signal: AbortSignal;
-  readonly keepInput?: boolean;
+  /** Ends standard input after the frame, and the session with the program. For programs whose processes may read it, or may write after the trailer. */
+  readonly endsSession?: boolean;
 }
 
 /**
  * Sends a request and waits for the first part of the answer. If the connection is lost before that, it returns the error. Throws if no connection is possible,
- * or if the host cannot carry out requests at all.
+ * or if the host cannot carry out requests at all. A session that was lost while it was idle does not count.
  */
 async function contact(exchange: Exchange): Promise<Contact | AppError> {
   const { link, signal } = exchange;
   const nonce = newNonce();
-  const session = await link.open(encodeFrame(exchange.request(nonce)), signal);
-  if (!exchange.keepInput) session.endInput();
-  const parts = parse(session, nonce, link.target);
+  const call = await link.open(encodeFrame(exchange.request(nonce)), signal);
+  if (exchange.endsSession === true) call.endInput();
+  const parts = parse(call, nonce, link.target);
   const first = await parts.next().catch(async (error: unknown) => {
-    await session[Symbol.asyncDispose]();
+    await call[Symbol.asyncDispose]();
     throw error;
   });
-  if (!first.done) return { session, first: first.value, parts, [Symbol.asyncDispose]: () => session[Symbol.asyncDispose]() };
-  await using _ended = session;
-  const failure = await session.failure();
+  if (!first.done) return { call, first: first.value, parts, [Symbol.asyncDispose]: () => call[Symbol.asyncDispose]() };
+  const failure = await failureOf(call);
   throwIfInterrupted(link.target, signal);
+  if (call.isInUsedSession) return link.closeIdleSessions().then(() => contact(exchange));
   if (failure.retry === 'never') throw failure;
   return failure;
+}
+
+/** Gives the session back, so that the next try does not wait for its slot. */
+async function failureOf(call: SshCall): Promise<AppError> {
+  await using ended = call;
+  return await ended.failure();
 }
 
 /** Like `contact`, but reconnects once if the connection is lost before the first part of the answer. */
@@ -91,13 +98,14 @@ function passing(error: unknown): AppError {
 }
 
 /** Throws `remote-failed` if the host sends too much without completing a part. Otherwise, an endless line would fill the memory. */
-async function* parse(session: SshSession, nonce: string, target: HostTarget): AsyncGenerator<AnswerPart> {
+async function* parse(call: SshCall, nonce: string, target: HostTarget): AsyncGenerator<AnswerPart> {
   const parser = new AnswerParser(nonce);
   let sincePartBytes = 0;
-  for await (const chunk of session.output()) {
+  for await (const chunk of call.output()) {
     sincePartBytes += chunk.length;
     for (const part of parser.push(chunk)) {
       sincePartBytes = 0;
+      if (part.type === 'ended') call.answered();
       yield part;
     }
     if (sincePartBytes > ANSWER_LIMIT_BYTES) throw tooMuch(target);

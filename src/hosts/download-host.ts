@@ -6,7 +6,7 @@ import type { Download, DownloadOptions } from './host.ts';
 import { hungError } from './patience.ts';
 import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
-import type { SshSession } from './ssh-session.ts';
+import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
 
 /** A login shell may print something before the answer, but not more than this. */
@@ -36,20 +36,17 @@ export async function downloadFile(request: Request, script: string): Promise<Do
   watch.goesOn(timeoutMs + DIGEST_MS);
   const nonce = newNonce();
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
-  const session = await link.open(encodeFrame({ program, words: [nonce, secs, limitBytes], texts: [script] }), AbortSignal.any([signal, watch.signal])).catch((error: unknown) => {
+  const call = await link.open(encodeFrame({ program, words: [nonce, secs, limitBytes], texts: [script] }), AbortSignal.any([signal, watch.signal])).catch((error: unknown) => {
     watch[Symbol.dispose]();
     throw error;
   });
-  const transfer: Transfer = { ...request, session, watch, chunks: session.output() };
+  const transfer: Transfer = { ...request, call, watch, chunks: call.output() };
   const close = async (): Promise<void> => {
     watch[Symbol.dispose]();
-    session.kill();
-    // ssh counts as ended only when its output has been read or dropped.
-    await transfer.chunks.return(undefined);
-    await session[Symbol.asyncDispose]();
+    await call[Symbol.asyncDispose]();
   };
   try {
-    session.endInput();
+    call.endInput();
     const head = await readHead(transfer, nonce);
     return { sizeBytes: head.sizeBytes, sha256: head.sha256, bytes: () => fileBytes(transfer, head), [Symbol.asyncDispose]: close };
   } catch (error) {
@@ -59,7 +56,7 @@ export async function downloadFile(request: Request, script: string): Promise<Do
 }
 
 interface Transfer extends Request {
-  readonly session: SshSession;
+  readonly call: SshCall;
   readonly watch: StallWatch;
   readonly chunks: AsyncGenerator<Buffer>;
 }
@@ -109,15 +106,15 @@ async function* fileBytes(transfer: Transfer, { sizeBytes, sha256, rest }: Head)
 }
 
 /** Why the output ended before the file did. */
-async function lost({ link, session, signal, watch, stallMs }: Transfer): Promise<AppError> {
+async function lost({ link, call, signal, watch, stallMs }: Transfer): Promise<AppError> {
   throwIfInterrupted(link.target, signal);
   if (watch.signal.aborted) return hungError(link.target, `sent nothing more of a file for ${stallMs / 1000} s or longer`);
-  return session.failure();
+  return call.failure();
 }
 
-async function refusal({ link, session, timeoutMs, limitBytes }: Transfer, outcome: string): Promise<AppError> {
+async function refusal({ link, call, timeoutMs, limitBytes }: Transfer, outcome: string): Promise<AppError> {
   const { name } = link.target;
   if (outcome === 'deadline') return new AppError('remote-failed', `a script on ${name} did not end within ${timeoutMs / 1000} s`, { retry: 'safe' });
   if (outcome.startsWith('large ')) return new AppError('remote-failed', `${name} has a file of ${outcome.slice('large '.length)} bytes to send, and ${limitBytes} is the limit`);
-  return new AppError('remote-failed', `a script on ${name} ended with exit code ${outcome.replace('exited ', '')}`, { details: await session.remarks() });
+  return new AppError('remote-failed', `a script on ${name} ended with exit code ${outcome.replace('exited ', '')}`, { details: await call.remarks() });
 }

@@ -10,11 +10,11 @@ export interface Frame {
   readonly inputs?: ReadonlyMap<string, Uint8Array>;
 }
 
-/**
- * The remote command of every operation. It contains nothing of the request, so no process has request data in its arguments. It does not run an incomplete
- * program, because `rm -rf "$a/b"` without its end is a different command.
- */
-export const LOADER = `exec /bin/sh -c 'IFS= read -r n && p=$(head -c "$n") && [ "\${#p}" -eq "$n" ] && eval "$p"'`;
+/** A shell that reads the program of a frame and runs it. It does not run an incomplete program, because `rm -rf "$a/b"` without its end is a different command. */
+export const LOAD_SHELL = `/bin/sh -c 'IFS= read -r n && p=$(head -c "$n") && [ "\${#p}" -eq "$n" ] && eval "$p"'`;
+
+/** The remote command of every session. It contains nothing of a request, so no process has request data in its arguments. */
+export const LOADER = `exec ${LOAD_SHELL}`;
 
 const SAFE_WORD = /^[A-Za-z0-9._:+-]+$/;
 const SAFE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]*$/;

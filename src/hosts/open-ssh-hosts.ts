@@ -47,12 +47,13 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
   const connecting = limits();
   const sshArguments = [...(options.connectSeconds === undefined ? [] : connectWithin(options.connectSeconds)), ...(options.sshArguments ?? [])];
   const { sudoPassword, sudoTrials = new SudoTrials() } = options;
-  const settings = { sudoPassword, sudoTrials };
+  const patience = { ...DEFAULT_PATIENCE, ...options.patience };
+  const settings = { sudoPassword, sudoTrials, idleMs: patience.idleMs };
   const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] => (knownHostsFile === undefined ? sshArguments : [...sshArguments, ...onlyNamedKeys()]);
   const links = targets.map(
     (target, index) => new SshLink(target, { ...settings, sshArguments: argumentsFor(target), connecting: connecting(target), socketPath: join(directory, String(index)) }),
   );
-  const hosts = links.map((link) => [link.target.name, openSshHost(link, programs, { ...DEFAULT_PATIENCE, ...options.patience })] as const);
+  const hosts = links.map((link) => [link.target.name, openSshHost(link, programs, patience)] as const);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= closeAll(links, directory));
   options.signal.addEventListener('abort', () => void close(), { once: true });

@@ -4,6 +4,8 @@ import { manualCommand } from './ssh-arguments.ts';
 
 /** How long a connected host may delay a request. */
 export interface Patience {
+  /** How long a session waits for another request. Meanwhile, it is a process on the workstation and a root shell on the host. */
+  readonly idleMs: number;
   /** How long to try to reconnect before a run or upload fails. */
   readonly reconnectMs: number;
   /** For an answer about the host's lock. */
@@ -16,7 +18,7 @@ export interface Patience {
   readonly stallMs: number;
 }
 
-export const DEFAULT_PATIENCE: Patience = { reconnectMs: 120_000, lockMs: 30_000, endMs: 150_000, followMs: 3_600_000, stallMs: 60_000 };
+export const DEFAULT_PATIENCE: Patience = { idleMs: 15_000, reconnectMs: 120_000, lockMs: 30_000, endMs: 150_000, followMs: 3_600_000, stallMs: 60_000 };
 
 /** The error for a host that does not answer although its connection is open: `did not answer within 30 s`. */
 export function hungError(target: HostTarget, what: string): AppError {

@@ -48,14 +48,14 @@ async function* runToEnd(job: Job, signal: AbortSignal): AsyncGenerator<HostRunE
       const end = yield* finish(job, answering, outcome, events);
       if (end) return;
     }
-    if (!job.follow) throw await answering.session.failure();
+    if (!job.follow) throw await answering.call.failure();
     answering = await contactAgain(exchange(job, job.follow, events.seenBytes, signal), job.reconnectMs);
   }
 }
 
 type Ended = { readonly outcome: string; readonly rest: Buffer };
 
-/** Events until the trailer. Returns undefined if the connection is lost. Always ends the session. */
+/** Events until the trailer. Returns undefined if the connection is lost. Always gives the session back. */
 async function* eventsOf(answering: Contact, events: RunEventParser, { link, stepId }: Job): AsyncGenerator<HostRunEvent, Ended | undefined> {
   await using contact = answering;
   if (contact.first.type === 'ended') return contact.first;
@@ -69,8 +69,8 @@ async function* eventsOf(answering: Contact, events: RunEventParser, { link, ste
 }
 
 /** The last events. Returns undefined if the host has more output than was received. */
-async function* finish(job: Job, { session }: Contact, ended: Ended, events: RunEventParser): AsyncGenerator<HostRunEvent, RunEnd | undefined> {
-  const end = runEnd(ended.outcome, { host: job.link.target.name, stepId: job.stepId }, await session.remarks());
+async function* finish(job: Job, { call }: Contact, ended: Ended, events: RunEventParser): AsyncGenerator<HostRunEvent, RunEnd | undefined> {
+  const end = runEnd(ended.outcome, { host: job.link.target.name, stepId: job.stepId }, await call.remarks());
   if (end.sizeBytes !== undefined && events.seenBytes + ended.rest.length < end.sizeBytes) return undefined;
   yield* events.rest(ended.rest);
   yield { type: 'exited', exitCode: end.exitCode };
@@ -79,7 +79,7 @@ async function* finish(job: Job, { session }: Contact, ended: Ended, events: Run
 
 function exchange(job: Job, frame: Job['start'], offset: number, signal: AbortSignal): Exchange {
   if (!frame) throw new Error(`nothing to run for ${job.stepId}`);
-  return { link: job.link, signal, request: (nonce) => frame(nonce, offset) };
+  return { link: job.link, signal, endsSession: job.follow === undefined, request: (nonce) => frame(nonce, offset) };
 }
 
 function interrupted(job: Job): AppError {

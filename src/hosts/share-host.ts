@@ -44,6 +44,7 @@ export async function fetchFiles({ link, programs, stallMs }: Caller, request: F
   await using contact = await contactSurely({
     link,
     signal: AbortSignal.any([signal, watch.signal]),
+    endsSession: true,
     request: (nonce) => ({ program: programs.fetch, words: [nonce, from.address, from.port], texts: [text] }),
   });
   for await (const part of contact.parts) {
@@ -57,7 +58,7 @@ export async function fetchFiles({ link, programs, stallMs }: Caller, request: F
   }
   throwIfInterrupted(link.target, signal);
   if (watch.signal.aborted) throw new AppError('host-unreachable', `${link.target.name} reported nothing about its download for ${stallMs / 1000} s`, { retry: 'safe' });
-  throw await contact.session.failure();
+  throw await contact.call.failure();
 }
 
 /** Ignores lines about other files. A host can only report what it was asked for. */

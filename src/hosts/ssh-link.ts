@@ -3,10 +3,13 @@ import type { LimitFunction } from 'p-limit';
 import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
+import { IdleSessions } from './idle-sessions.ts';
 import { closeArguments, masterArguments, sessionArguments } from './ssh-arguments.ts';
+import { SshCall } from './ssh-call.ts';
 import { isDropped, sshFailure } from './ssh-failure.ts';
-import type { SshProcess } from './ssh-session.ts';
-import { SshSession, endSsh, spawnSsh, sshEnd } from './ssh-session.ts';
+import type { SshProcess } from './ssh-process.ts';
+import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
+import { SshSession } from './ssh-session.ts';
 import { needsSudo, remoteCommand } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
 import { TrafficMeter } from './traffic-meter.ts';
@@ -33,6 +36,8 @@ export interface LinkSettings {
   readonly sudoTrials: SudoTrials;
   /** Shared by hosts that are reached in the same way. It limits how many connect at the same time. */
   readonly connecting: LimitFunction;
+  /** See `Patience`. */
+  readonly idleMs: number;
 }
 
 /** The connection to one host. It is opened when first needed, opened again if it is lost, and shared by all sessions. */
@@ -41,6 +46,7 @@ export class SshLink {
   readonly meter = new TrafficMeter();
   readonly #settings: LinkSettings;
   readonly #sessions = pLimit(MAX_SESSIONS);
+  readonly #idle: IdleSessions;
   #connecting: Promise<void> | undefined;
   /**
    * Until one session has become root with the password, sessions try one after another. If the host rejects the password, it is not tried again, because that
@@ -56,23 +62,25 @@ export class SshLink {
   constructor(target: HostTarget, settings: LinkSettings) {
     this.target = target;
     this.#settings = settings;
+    this.#idle = new IdleSessions(settings.idleMs);
   }
 
   /**
-   * Starts one remote command and sends the frame. Throws `host-unreachable` if no connection is possible, and `sudo-refused` if the user cannot become root.
+   * Sends a request, in an idle session if there is one. Throws `host-unreachable` if no connection is possible, and `sudo-refused` if the user cannot become root.
    */
-  async open(frame: Uint8Array, signal: AbortSignal): Promise<SshSession> {
-    const release = await this.#slot(signal);
-    try {
-      throwIfInterrupted(this.target, signal);
-      await this.#connect(signal);
-    } catch (error) {
-      release();
+  async open(frame: Uint8Array, signal: AbortSignal): Promise<SshCall> {
+    const free = await this.#slot(signal);
+    const session = await this.#rootSession(signal).catch((error: unknown) => {
+      free();
       throw error;
-    }
-    const session = await this.#asRoot(signal, release);
-    void session.write(frame);
-    return session;
+    });
+    const stopWatching = killOnAbort(session, signal);
+    return new SshCall(session, this.target, frame, async (isReady) => {
+      stopWatching();
+      if (isReady && !this.#closed) this.#idle.keep(session);
+      else await session.close();
+      free();
+    });
   }
 
   /** Returns when ssh has started, unless it has to wait for other hosts. */
@@ -81,20 +89,28 @@ export class SshLink {
     await new Promise((started) => setImmediate(started));
   }
 
-  /** A session whose program runs as root. */
-  async #asRoot(signal: AbortSignal, release: () => void): Promise<SshSession> {
+  /** For a caller that found an idle session dead. The others used the same connection. */
+  closeIdleSessions(): Promise<void> {
+    return this.#idle.closeAll();
+  }
+
+  /** A session whose programs run as root. Idle sessions come first, so there are never more sessions than slots. */
+  async #rootSession(signal: AbortSignal): Promise<SshSession> {
+    throwIfInterrupted(this.target, signal);
+    const idle = this.#idle.take();
+    if (idle !== undefined) return idle;
+    await this.#connect(signal);
     const password = needsSudo(this.target) ? this.#settings.sudoPassword : undefined;
-    if (password === undefined) return this.#session(signal, release);
-    const become = (): Promise<SshSession> => this.#become(password, signal, release);
+    if (password === undefined) return this.#startSession();
+    const become = (): Promise<SshSession> => this.#become(password, signal);
     return this.#isLetIn ? become() : this.#first(become);
   }
 
-  async #become(password: string, signal: AbortSignal, release: () => void): Promise<SshSession> {
-    const refusal = this.#refusal;
-    if (refusal !== undefined || signal.aborted) release();
+  async #become(password: string, signal: AbortSignal): Promise<SshSession> {
     throwIfInterrupted(this.target, signal);
-    if (refusal !== undefined) throw refusal;
-    const session = this.#session(signal, release);
+    if (this.#refusal !== undefined) throw this.#refusal;
+    const session = this.#startSession();
+    const stopWatching = killOnAbort(session, signal);
     try {
       const verdict = await session.become(password, this.#settings.sudoTrials);
       if (verdict === 'in') this.#isLetIn = true;
@@ -102,15 +118,21 @@ export class SshLink {
       return session;
     } catch (error) {
       // Does not wait for the end of sudo, which may still wait for another password.
-      session.endInput();
-      void session[Symbol.asyncDispose]();
+      void session.close();
       throw error;
+    } finally {
+      stopWatching();
     }
   }
 
   /** Closes the shared connection, even if it is still being opened. Scripts on the host continue. */
   async close(): Promise<void> {
     this.#closed = true;
+    // The master holds the streams of all sessions. If the host is silent, they close only with the master.
+    await Promise.all([this.#idle.closeAll(), this.#closeMaster()]);
+  }
+
+  async #closeMaster(): Promise<void> {
     if (this.#starting !== undefined) endSsh(this.#starting);
     await this.#connecting?.catch(() => undefined);
     if (!existsSync(this.#settings.socketPath)) return;
@@ -121,16 +143,10 @@ export class SshLink {
     await sshEnd(child);
   }
 
-  #session(signal: AbortSignal, release: () => void): SshSession {
+  #startSession(): SshSession {
     const { socketPath, sshArguments, sudoPassword } = this.#settings;
-    this.meter.roundTrip();
     const child = spawnSsh(sessionArguments(this.target, socketPath, sshArguments, remoteCommand(this.target, sudoPassword !== undefined)));
-    const stop = (): void => endSsh(child);
-    signal.addEventListener('abort', stop, { once: true });
-    return new SshSession(child, this.target, this.meter, () => {
-      signal.removeEventListener('abort', stop);
-      release();
-    });
+    return new SshSession(child, this.target, this.meter);
   }
 
   /** Reserves one of the host's sessions. The caller must release it. If the caller is interrupted while it waits, it leaves the queue. */
@@ -170,6 +186,14 @@ export class SshLink {
     if (tries > 1 && !late.aborted && isDropped(stderr)) return this.#startMaster(tries - 1);
     throw sshFailure(this.target, late.aborted ? 'login timed out' : stderr);
   }
+}
+
+/** Returns a function that ends the watch. */
+function killOnAbort(session: SshSession, signal: AbortSignal): () => void {
+  const kill = (): void => session.kill();
+  if (signal.aborted) kill();
+  signal.addEventListener('abort', kill, { once: true });
+  return () => signal.removeEventListener('abort', kill);
 }
 
 export function throwIfInterrupted(target: HostTarget, signal: AbortSignal): void {

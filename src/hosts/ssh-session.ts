@@ -1,97 +1,44 @@
-import type { ChildProcessByStdio } from 'node:child_process';
-import { spawn } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
-import { AppError } from '../errors/app-error.ts';
-import { childEnvironment } from '../process/child-environment.ts';
+import { randomBytes } from 'node:crypto';
+import { encodeFrame } from './frame.ts';
 import type { HostTarget } from './host.ts';
-import { isAnswer } from './answer-parser.ts';
-import { lastLines, loginAnswered, sshFailure } from './ssh-failure.ts';
-import { SUDO_ASKS, SUDO_LETS_IN, endedAfterPassword, silentSudo, sudoFailure, withoutMarks, wrongPassword } from './sudo.ts';
+import { KEY_LENGTH, SERVE_PROGRAM, doneMark } from './programs/serve.ts';
+import type { SshEnd, SshProcess } from './ssh-process.ts';
+import { SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd } from './ssh-process.ts';
+import { SUDO_ASKS, SUDO_LETS_IN, endedAfterPassword, silentSudo, sudoFailure, wrongPassword } from './sudo.ts';
 import type { SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
 
-export type SshProcess = ChildProcessByStdio<Writable, Readable, Readable>;
-
-const STDERR_LIMIT = 64 * 1024;
-/** Exit code of ssh's own failures, and of remote commands that a signal ended. kubewright's programs end with 0 or 1. */
-const SSH_FAILED = 255;
-/** How much of the first output to keep. It explains the failure if no program of kubewright answers. */
-const HEARD_LIMIT = 4096;
-
 /** Time for the machine to check a password, which may be stored elsewhere. */
 const SUDO_DEADLINE_MS = 30_000;
 
-/** Starts the system's ssh in a session of its own. So Ctrl-C reaches only kubewright, not its connections. */
-export function spawnSsh(args: readonly string[]): SshProcess {
-  return spawn('ssh', args, { stdio: ['pipe', 'pipe', 'pipe'], detached: true, env: childEnvironment() });
-}
-
-/** An ssh that ignores SIGTERM is killed after this time. */
-const END_GRACE_MS = 500;
-
-/**
- * Ends an ssh and everything that it started, because a `ProxyCommand` would keep its streams open. Works at once and in any state. Scripts on the host
- * continue.
- */
-export function endSsh(child: SshProcess): void {
-  signalGroup(child, 'SIGTERM');
-  AbortSignal.timeout(END_GRACE_MS).addEventListener('abort', () => signalGroup(child, 'SIGKILL'), { once: true });
-}
-
-/** Each ssh leads its own process group (`detached`). The group exists as long as the streams of ssh are open. */
-function signalGroup({ pid, stdout, stderr }: SshProcess, signal: 'SIGTERM' | 'SIGKILL'): void {
-  if (pid === undefined || (stdout.closed && stderr.closed)) return;
-  try {
-    process.kill(-pid, signal);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-  }
-}
-
-/** Waits for the end of a process. Returns its exit code and its standard error. */
-export async function sshEnd(child: SshProcess): Promise<{ readonly exitCode: number; readonly stderr: string }> {
-  let stderr = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    stderr = (stderr + text).slice(-STDERR_LIMIT);
-  });
-  const exitCode = await new Promise<number>((resolve, reject) => {
-    child.once('error', (cause: NodeJS.ErrnoException) =>
-      reject(
-        cause.code === 'ENOENT'
-          ? new AppError('program-missing', 'program ssh is not installed', {
-              cause,
-              hint: 'install the OpenSSH client (Debian: apt-get install openssh-client) and run the command again',
-            })
-          : new AppError('program-failed', `ssh could not be started: ${cause.message}`, { cause }),
-      ),
-    );
-    child.once('close', (code) => resolve(code ?? SSH_FAILED));
-  });
-  return { exitCode, stderr };
-}
-
-/** One remote command, with its input, its output, and the reason if it ended without an answer. Disposing ends the local ssh. */
-export class SshSession implements AsyncDisposable {
+/** One remote command, which carries out one request after another (`programs/serve.ts`). */
+export class SshSession {
   readonly #child: SshProcess;
   readonly #target: HostTarget;
   readonly #meter: TrafficMeter;
-  readonly #end: ReturnType<typeof sshEnd>;
-  readonly #release: () => void;
+  readonly #end: Promise<SshEnd>;
+  readonly #chunks: AsyncIterator<Buffer>;
+  readonly #key = randomBytes(KEY_LENGTH / 2).toString('hex');
+  #requests = 0;
   #isEnded = false;
-  #heard = '';
+  #isKilled = false;
+  /** Standard error since the end of the last request. */
+  #stderr = '';
+  #onDone: ((end: SshEnd) => void) | undefined;
 
-  constructor(child: SshProcess, target: HostTarget, meter: TrafficMeter, release: () => void) {
+  constructor(child: SshProcess, target: HostTarget, meter: TrafficMeter) {
     this.#child = child;
     this.#target = target;
     this.#meter = meter;
-    this.#release = release;
     this.#end = sshEnd(child);
+    this.#chunks = (child.stdout as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
     // Callers check the end only after the output. Until then, a failed start must not count as an unhandled rejection.
     const ended = (): boolean => (this.#isEnded = true);
     this.#end.then(ended, ended);
     // A remote command may end before it has read everything. Its answer shows the result, so the broken pipe does not matter.
     child.stdin.on('error', () => undefined);
+    child.stderr.on('data', (text: string) => this.#hear(text));
   }
 
   /** Becomes root. Sends the password to sudo once, when sudo asks and it is this machine's turn. If the result is 'lost', `failure` has the reason. */
@@ -147,13 +94,38 @@ export class SshSession implements AsyncDisposable {
     });
   }
 
-  /** Standard output as it arrives. It ends with the connection or the command. */
-  async *output(): AsyncGenerator<Buffer> {
-    for await (const chunk of this.#child.stdout as AsyncIterable<Buffer>) {
-      this.#meter.received(chunk.length);
-      if (this.#heard.length < HEARD_LIMIT) this.#heard += chunk.toString('utf8', 0, HEARD_LIMIT);
-      yield chunk;
-    }
+  /** Whether the session has had a request. */
+  get isUsed(): boolean {
+    return this.#requests > 0;
+  }
+
+  /** Sends a request. Resolves with its own standard error, when its program has ended with exit code 0 or when the session has ended. */
+  send(frame: Uint8Array): Promise<SshEnd> {
+    if (!this.isUsed) void this.write(encodeFrame({ program: SERVE_PROGRAM, words: [this.#key] }));
+    this.#requests += 1;
+    this.#meter.roundTrip();
+    void this.write(Buffer.concat([Buffer.from(this.#key), frame]));
+    return new Promise((resolve, reject) => {
+      this.#onDone = resolve;
+      this.#end.then(({ exitCode }) => resolve({ exitCode, stderr: this.#stderr }), reject);
+    });
+  }
+
+  #hear(text: string): void {
+    const mark = doneMark(this.#key);
+    this.#stderr = (this.#stderr + text).slice(-STDERR_LIMIT);
+    const at = this.#stderr.indexOf(mark);
+    if (at < 0) return;
+    this.#onDone?.({ exitCode: 0, stderr: this.#stderr.slice(0, at) });
+    this.#stderr = '';
+  }
+
+  /** The next bytes of standard output. Undefined when the connection or the command has ended. */
+  async read(): Promise<Buffer | undefined> {
+    const next = await this.#chunks.next();
+    if (next.done === true) return undefined;
+    this.#meter.received(next.value.length);
+    return next.value;
   }
 
   /** Resolves when ssh has all the bytes, so that their memory can be used again, or when the command no longer reads. */
@@ -166,38 +138,24 @@ export class SshSession implements AsyncDisposable {
 
   /** Whether the command still reads its input. */
   get isOpen(): boolean {
-    return this.#child.stdin.writable;
+    return this.#child.stdin.writable && !this.#isKilled;
   }
 
   endInput(): void {
     this.#child.stdin.end();
   }
 
-  /** The reason why the output ended without a trailer. Call it only then. */
-  async failure(): Promise<AppError> {
-    const { exitCode, stderr } = await this.#end;
-    if (exitCode === SSH_FAILED) return sshFailure(this.#target, stderr);
-    const refusal = sudoFailure(this.#target, { exitCode, stderr });
-    if (refusal) return refusal;
-    const said = lastLines(this.#heard);
-    if (said.length > 0 && !isAnswer(this.#heard)) return loginAnswered(this.#target, said);
-    return new AppError('remote-failed', `${this.#target.name} could not run a request: its shell ended with exit code ${exitCode}`, {
-      details: lastLines(withoutMarks(stderr)),
-    });
-  }
-
-  /** The last lines of the remote command's standard error. */
-  async remarks(): Promise<readonly string[]> {
-    return lastLines(withoutMarks((await this.#end).stderr));
-  }
-
   kill(): void {
+    this.#isKilled = true;
     endSsh(this.#child);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Ends the local ssh. */
+  async close(): Promise<void> {
+    this.endInput();
     this.kill();
+    // ssh counts as ended only when its output has been read.
+    while ((await this.read().catch(() => undefined)) !== undefined);
     await this.#end.catch(() => undefined);
-    this.#release();
   }
 }

@@ -9,7 +9,7 @@ import type { Patience } from './patience.ts';
 import { hungError } from './patience.ts';
 import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
-import type { SshSession } from './ssh-session.ts';
+import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
 import { syncWord } from './programs/receive.ts';
 
@@ -58,7 +58,6 @@ async function send(upload: WatchedUpload): Promise<void> {
   const exchange: Exchange = {
     link,
     signal,
-    keepInput: true,
     request: (nonce) => ({ program: upload.program, words: [nonce, blob.sha256, blob.sizeBytes, upload.onKept === undefined ? '-' : copySize(blob), syncWord(blob.isTemporary)] }),
   };
   let answering = await contactSurely(exchange);
@@ -74,7 +73,7 @@ async function send(upload: WatchedUpload): Promise<void> {
       blob = { ...blob, packed: undefined };
     }
     if (!isWorthTrying(tries, damaged === undefined ? result : { offset: result.offset })) {
-      throw result.failure ?? notStored(upload, result.outcome ?? '', await answering.session.remarks());
+      throw result.failure ?? notStored(upload, result.outcome ?? '', await answering.call.remarks());
     }
     watch.goesOn(patience.reconnectMs);
     answering = await contactAgain(exchange, patience.reconnectMs);
@@ -113,15 +112,17 @@ interface Transfer {
 
 async function transfer(upload: WatchedUpload, answering: Contact): Promise<Transfer> {
   await using contact = answering;
-  const { first, session } = contact;
+  const { first, call } = contact;
   if (first.type === 'ended') return { offset: 0, outcome: first.outcome };
   const rest = await chooseRest(first.type === 'begun' ? first.note : '0', upload);
   const { offset, form } = rest;
-  await session.write(Buffer.from(`${form} ${offset} ${form === 'plain' ? 0 : rest.start}\n`));
-  const isWhole = await sendRest(upload, session, rest);
+  await call.write(Buffer.from(`${form} ${offset} ${form === 'plain' ? 0 : rest.start}\n`));
+  const isWhole = await sendRest(upload, call, rest);
+  // Without the end of its input, the host would wait for missing bytes.
+  if (!isWhole || !rest.isComplete) call.endInput();
   if (!isWhole && form !== 'plain') return { offset, form, outcome: 'damaged' };
   for await (const part of contact.parts) if (part.type === 'ended') return { offset, form, outcome: part.outcome };
-  return { offset, form, failure: await session.failure() };
+  return { offset, form, failure: await call.failure() };
 }
 
 /** The part of a local file that the host still needs. */
@@ -132,6 +133,8 @@ interface Rest {
   readonly path: string;
   readonly start: number;
   readonly end: number;
+  /** Whether its records lead to the last byte of the blob. */
+  readonly isComplete: boolean;
 }
 
 /** The host's note has the number of bytes that it has, and the forms that it can unpack. */
@@ -140,8 +143,9 @@ async function chooseRest(note: string, upload: Upload): Promise<Rest> {
   const [held = '', ...forms] = note.split(' ');
   const heldCount = heldBytes(held, upload);
   const record = packed !== undefined && forms.includes(packed.form) ? await findRecord(packed, heldCount).catch(() => undefined) : undefined;
-  if (packed === undefined || record === undefined) return { form: 'plain', offset: heldCount, path, start: heldCount, end: sizeBytes };
-  return { form: packed.form, offset: record.plainBytes, path: packed.path, start: record.packedBytes, end: packed.sizeBytes };
+  if (packed === undefined || record === undefined) return { form: 'plain', offset: heldCount, path, start: heldCount, end: sizeBytes, isComplete: true };
+  const last = await findRecord(packed, sizeBytes).catch(() => undefined);
+  return { form: packed.form, offset: record.plainBytes, path: packed.path, start: record.packedBytes, end: packed.sizeBytes, isComplete: last?.plainBytes === sizeBytes };
 }
 
 /** Number of bytes of the blob that the host reports to have. */
@@ -152,22 +156,20 @@ function heldBytes(note: string, { blob, link }: Upload): number {
 }
 
 /** False if the local file ends too early. */
-async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, session: SshSession, { path, start, end }: Rest): Promise<boolean> {
+async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, call: SshCall, { path, start, end }: Rest): Promise<boolean> {
   let left = end - start;
   const tell = (): void => onProgress?.(sent.bytes, sent.bytes + left);
   watch.goesOn(left > 0 ? 0 : STORE_MS);
   tell();
   for await (const chunk of chunksOf(path, start)) {
-    if (signal.aborted || !session.isOpen) break;
-    await session.write(chunk);
+    if (signal.aborted || !call.isOpen) break;
+    await call.write(chunk);
     left -= chunk.length;
     sent.bytes += chunk.length;
     watch.goesOn(left > 0 ? 0 : STORE_MS);
     tell();
   }
-  const isWhole = left === 0 || signal.aborted || !session.isOpen;
-  session.endInput();
-  return isWhole;
+  return left === 0 || signal.aborted || !call.isOpen;
 }
 
 /** Each chunk replaces the one before it in memory. A new buffer for each would keep the garbage collector busy. */

@@ -69,7 +69,8 @@ function tried(): readonly string[] {
 test.each([
   ['wants no password, and none is given', 'free', undefined, []],
   ['wants no password, and one is given', 'free', RIGHT, []],
-  ['wants the password that is given', 'password', RIGHT, Array.from({ length: 4 }, () => RIGHT)],
+  // The first session ends with the attached script.
+  ['wants the password that is given', 'password', RIGHT, [RIGHT, RIGHT]],
 ])('a user whose sudo %s does all that root does', async (_, mode, password, given) => {
   await using opened = open(mode, password);
   expect(await opened.host.read('cat; echo read', options)).toBe('read\n');

@@ -102,16 +102,17 @@ test('an abort closes the connections, and so does disposing', async () => {
   await aborted.hosts.get('cp-1')!.read(':', { signal, timeoutMs: 5000 });
   const disposed = bench.open();
   await disposed.host.read(':', { signal, timeoutMs: 5000 });
-  expect(masters()).toBe(2);
+  // Each has a master and an idle session.
+  expect(sshProcesses()).toBe(4);
   controller.abort();
   await aborted[Symbol.asyncDispose]();
-  expect(masters()).toBe(1);
+  expect(sshProcesses()).toBe(2);
   await disposed[Symbol.asyncDispose]();
-  expect(masters()).toBe(0);
+  expect(sshProcesses()).toBe(0);
 });
 
-/** Master connections to this test's server. Only they use this key. */
-function masters(): number {
+/** Processes of ssh for this test's server. Only they use this key. */
+function sshProcesses(): number {
   return execFileSync('ps', ['axww', '-o', 'args'], { encoding: 'utf8' })
     .split('\n')
     .filter((line) => line.startsWith('ssh') && line.includes(bench.target.identityFile ?? '')).length;

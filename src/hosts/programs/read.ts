@@ -1,7 +1,10 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
 import { program, runText } from './prelude.ts';
 
-/** Runs a script that changes nothing. This program writes no files either. Header: `end secs`, text: the script. */
+/**
+ * Runs a script that changes nothing. This program writes no files either. Header: `end secs`, text: the script.
+ * `cat` waits for all processes that can write, so none of them writes into the next answer of the session.
+ */
 export function readProgram(layout: HostLayout): string {
   return program(
     layout,
@@ -11,8 +14,9 @@ kw_text "$length"
 kw_begin read
 since=$(kw_uptime)
 cd /
-${runText('LC_ALL=C')}
-kw_end "$(kw_outcome $? "$since" "$secs")"
+{ status=$({ { ${runText('LC_ALL=C')} 3>&- 4>&-; echo $? >&3; } | cat >&4; } 3>&1); } 4>&1
+[ -n "$status" ] || exit 1
+kw_end "$(kw_outcome "$status" "$since" "$secs")"
 `,
   );
 }
