@@ -7,9 +7,9 @@ describe.each([
   ['CoreDNS', AWAIT_COREDNS],
   ['kube-proxy', AWAIT_KUBE_PROXY],
 ])('the wait for %s', (name, shell) => {
-  /** `named`: what kubectl does when it is asked for the name of the workload. */
+  /** `named`: what kubectl does when it is asked for the workload. */
   const said = (rollout: string, named: string): string =>
-    execFileSync('sh', ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *' -o name') ${named} ;; esac; }\n${shell}`], { encoding: 'utf8' });
+    execFileSync('sh', ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *) ${named} ;; esac; }\n${shell}`], { encoding: 'utf8' });
 
   it.each([
     ['the pods are not ready', 'echo workload'],

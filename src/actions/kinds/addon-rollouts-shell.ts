@@ -17,7 +17,7 @@ export const AWAIT_COREDNS = `${rollout('deployment/coredns')} || ${warnOf('depl
 /** Waits as long as kube-proxy reaches further nodes. While it restarts on a node, services there still lead to pods that have moved. */
 export const AWAIT_KUBE_PROXY = `reached=
 until ${rollout('daemonset/kube-proxy')}; do
-  now=$(${kubectl('-n', 'kube-system', 'get', 'daemonset/kube-proxy', '--ignore-not-found', '-o', 'jsonpath={.status.updatedNumberScheduled}')})
+  now=$(${kubectl('-n', 'kube-system', 'get', 'daemonset/kube-proxy', '--ignore-not-found', '-o', 'jsonpath={.status.updatedNumberScheduled}')} || echo unknown)
   [ "$now" != "$reached" ] || { ${warnOf('daemonset/kube-proxy', 'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved')}; break; }
   reached=$now
 done`;
