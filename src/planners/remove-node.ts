@@ -73,7 +73,7 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
 const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
 
 /**
- * Pods move only when new nodes can take them, and all nodes have their labels. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
+ * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
  * plugin yet.
  */
 function planDrain(board: DraftBoard, { node, lane, isDown, isSilent }: Removal, needs: readonly Need[], members: readonly string[]): void {
