@@ -51,7 +51,7 @@ async function contact(exchange: Exchange): Promise<Contact | AppError> {
   if (!first.done) return { call, first: first.value, parts, [Symbol.asyncDispose]: () => call[Symbol.asyncDispose]() };
   const failure = await failureOf(call);
   throwIfInterrupted(link.target, signal);
-  if (call.isInUsedSession) return link.closeIdleSessions().then(() => contact(exchange));
+  if (await call.wasSessionStale()) return link.closeIdleSessions().then(() => contact(exchange));
   if (failure.retry === 'never') throw failure;
   return failure;
 }

@@ -32,6 +32,7 @@ interface Head {
 /** Starts the script and waits until its file is complete on the host. Nothing is repeated: after a lost connection, the caller starts again. */
 export async function downloadFile(request: Request, script: string): Promise<Download> {
   const { link, program, signal, timeoutMs, limitBytes, stallMs } = request;
+  await link.closeIdleSessions();
   const watch = new StallWatch(stallMs);
   watch.goesOn(timeoutMs + DIGEST_MS);
   const nonce = newNonce();

@@ -17,8 +17,7 @@ export type Release = (isReady: boolean) => Promise<void>;
 
 /** One request in a session, with its input, its output, and the reason if it ended without an answer. Disposing gives the session back. */
 export class SshCall implements AsyncDisposable {
-  /** Whether the session had an earlier request. Its connection may have been lost since then. */
-  readonly isInUsedSession: boolean;
+  readonly #isInUsedSession: boolean;
   readonly #session: SshSession;
   readonly #target: HostTarget;
   readonly #end: Promise<SshEnd>;
@@ -28,7 +27,7 @@ export class SshCall implements AsyncDisposable {
   #heard = '';
 
   constructor(session: SshSession, target: HostTarget, frame: Uint8Array, release: Release) {
-    this.isInUsedSession = session.isUsed;
+    this.#isInUsedSession = session.isUsed;
     this.#session = session;
     this.#target = target;
     this.#release = release;
@@ -77,8 +76,15 @@ export class SshCall implements AsyncDisposable {
     });
   }
 
-  /** The last lines of the program's standard error. */
+  /** Whether the session may have been dead before this request. Call it only if the output ended without an answer. */
+  async wasSessionStale(): Promise<boolean> {
+    return this.#isInUsedSession && [0, SSH_FAILED].includes((await this.#end).exitCode);
+  }
+
+  /** The last lines of the program's standard error. Call it only after the output. */
   async remarks(): Promise<readonly string[]> {
+    // A login that redirects standard error hides the end of a program. The end of the session shows it too.
+    if ((await this.#endInTime()) === undefined) void this.#session.finish();
     return lastLines(withoutMarks((await this.#end).stderr));
   }
 
@@ -88,8 +94,11 @@ export class SshCall implements AsyncDisposable {
 
   async #isReady(): Promise<boolean> {
     if (!this.#isAnswered || !this.isOpen) return false;
+    return (await this.#endInTime())?.exitCode === 0 && this.isOpen;
+  }
+
+  #endInTime(): Promise<SshEnd | undefined> {
     const late = new Promise<undefined>((resolve) => AbortSignal.timeout(DONE_WITHIN_MS).addEventListener('abort', () => resolve(undefined), { once: true }));
-    const end = await Promise.race([this.#end.catch(() => undefined), late]);
-    return end?.exitCode === 0 && this.isOpen;
+    return Promise.race([this.#end.catch(() => undefined), late]);
   }
 }

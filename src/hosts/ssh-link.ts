@@ -89,7 +89,7 @@ export class SshLink {
     await new Promise((started) => setImmediate(started));
   }
 
-  /** For a caller that found an idle session dead. The others used the same connection. */
+  /** For a caller that found an idle session dead, or that does not repeat its request. An idle session may have lost its connection. */
   closeIdleSessions(): Promise<void> {
     return this.#idle.closeAll();
   }

@@ -21,7 +21,7 @@ export function spawnSsh(args: readonly string[]): SshProcess {
 }
 
 /** An ssh that ignores SIGTERM is killed after this time. */
-const END_GRACE_MS = 500;
+export const END_GRACE_MS = 500;
 
 /**
  * Ends an ssh and everything that it started, because a `ProxyCommand` would keep its streams open. Works at once and in any state. Scripts on the host

@@ -3,7 +3,7 @@ import { encodeFrame } from './frame.ts';
 import type { HostTarget } from './host.ts';
 import { KEY_LENGTH, SERVE_PROGRAM, doneMark } from './programs/serve.ts';
 import type { SshEnd, SshProcess } from './ssh-process.ts';
-import { SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd } from './ssh-process.ts';
+import { END_GRACE_MS, SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd } from './ssh-process.ts';
 import { SUDO_ASKS, SUDO_LETS_IN, endedAfterPassword, silentSudo, sudoFailure, wrongPassword } from './sudo.ts';
 import type { SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
@@ -101,7 +101,8 @@ export class SshSession {
 
   /** Sends a request. Resolves with its own standard error, when its program has ended with exit code 0 or when the session has ended. */
   send(frame: Uint8Array): Promise<SshEnd> {
-    if (!this.isUsed) void this.write(encodeFrame({ program: SERVE_PROGRAM, words: [this.#key] }));
+    if (this.isUsed) this.#stderr = '';
+    else void this.write(encodeFrame({ program: SERVE_PROGRAM, words: [this.#key] }));
     this.#requests += 1;
     this.#meter.roundTrip();
     void this.write(Buffer.concat([Buffer.from(this.#key), frame]));
@@ -122,8 +123,10 @@ export class SshSession {
 
   /** The next bytes of standard output. Undefined when the connection or the command has ended. */
   async read(): Promise<Buffer | undefined> {
-    const next = await this.#chunks.next();
-    if (next.done === true) return undefined;
+    const next = await this.#chunks.next().catch((error: unknown) => {
+      if (!this.#isKilled) throw error;
+    });
+    if (next === undefined || next.done === true) return undefined;
     this.#meter.received(next.value.length);
     return next.value;
   }
@@ -148,14 +151,22 @@ export class SshSession {
   kill(): void {
     this.#isKilled = true;
     endSsh(this.#child);
+    // The master connection holds the streams too, and may hang.
+    const drop = (): void => [this.#child.stdout, this.#child.stderr].forEach((stream) => stream.destroy());
+    AbortSignal.timeout(END_GRACE_MS).addEventListener('abort', drop, { once: true });
+  }
+
+  /** Lets the remote command end after its current program, and drops its output. ssh counts as ended only when its output has been read. */
+  async finish(): Promise<void> {
+    this.endInput();
+    while ((await this.read().catch(() => undefined)) !== undefined);
   }
 
   /** Ends the local ssh. */
   async close(): Promise<void> {
-    this.endInput();
+    const finished = this.finish();
     this.kill();
-    // ssh counts as ended only when its output has been read.
-    while ((await this.read().catch(() => undefined)) !== undefined);
+    await finished;
     await this.#end.catch(() => undefined);
   }
 }

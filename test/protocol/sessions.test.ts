@@ -1,20 +1,32 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { LOADER, encodeFrame } from '../../src/hosts/frame.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { KEY_LENGTH, SERVE_PROGRAM } from '../../src/hosts/programs/serve.ts';
+import { hostLayout } from '../../src/shell/host-layout.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 import type { HostBench } from './host-bench.ts';
-import { collect, linesOf, request, startHostBench } from './host-bench.ts';
+import { collect, linesOf, program, request, startHostBench } from './host-bench.ts';
 
 let bench: HostBench;
 const { signal } = new AbortController();
 const options = { signal, timeoutMs: 10_000 };
 
+/** Each line of `fates` is shell that runs before one program, in order. */
+const SETSID = `#!/bin/sh
+fate=$(head -n 1 "$0.fates"); sed -i 1d "$0.fates"; eval "$fate"
+exec /usr/bin/setsid "$@"`;
+
+function expectPrograms(...fates: readonly string[]): void {
+  writeFileSync(join(bench.root, 'bin', 'setsid.fates'), fates.map((fate) => `${fate}\n`).join(''));
+}
+
 beforeAll(async () => {
-  bench = await startHostBench();
+  bench = await startHostBench((root) => `${join(root, 'bin')}:${hostLayout.path}`);
+  program(bench.root, 'setsid', SETSID);
+  expectPrograms();
 });
 afterAll(() => bench.close());
 
@@ -42,7 +54,7 @@ test('reads, locks, uploads and detached steps share one session', async () => {
   expect(sessions()).toBe(1);
 });
 
-test('a session ends with an attached step, which may have had secrets', async () => {
+test('a session ends with an attached step', async () => {
   await using opened = bench.open();
   const sessions = countSessions();
   await opened.host.read(':', options);
@@ -74,11 +86,42 @@ test('the abort of an earlier request does not end a later one', async () => {
   expect(sessions()).toBe(1);
 });
 
-test('idle sessions that died with their connection use up no tries', async () => {
+test('an idle session that was lost uses up no try', async () => {
   await using opened = bench.open();
-  await Promise.all(Array.from({ length: 8 }, () => opened.host.read('sleep 0.1', options)));
-  bench.server.cut();
+  await opened.host.read(':', options);
+  expectPrograms('kill $$', 'kill $$');
   expect(linesOf(await collect(opened.host.run(request('echo ran', { fence: { runId: 'r-3', token: 3 } }), signal)))).toEqual(['ran']);
+});
+
+test('a program that fails in a used session is not repeated', async () => {
+  await using opened = bench.open();
+  await opened.host.read(':', options);
+  expectPrograms('echo no space >&2; exit 1');
+  await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'remote-failed', details: ['no space'] });
+});
+
+test('a download succeeds after idle sessions have lost their connection', async () => {
+  await using opened = bench.open();
+  await opened.host.read(':', options);
+  bench.server.cut();
+  await using download = await opened.host.download('echo file > "$KW_OUT"', { ...options, limitBytes: 100 });
+  expect(download.sizeBytes).toBe(5);
+});
+
+test.each(['2>&1', '2> /dev/null'])('requests work if the login redirects standard error with %s', async (redirection) => {
+  await using opened = bench.open({ user: 'ops' });
+  program(bench.root, 'sudo', `#!/bin/sh\nshift 2\nexec "$@" ${redirection}`);
+  expect(await opened.host.read('echo first', options)).toBe('first\n');
+  expect(linesOf(await collect(opened.host.run(request('echo ran', { stepId: `step-${redirection.length}`, fence: { runId: 'r-4', token: 4 } }), signal)))).toEqual(['ran']);
+});
+
+test('closing does not wait for a master that hangs', { timeout: 15_000 }, async () => {
+  const opened = bench.open();
+  await opened.host.read(':', options);
+  const master = Number(execFileSync('pgrep', ['-of', `^ssh -M .*${bench.target.identityFile}`], { encoding: 'utf8' }));
+  process.kill(master, 'SIGSTOP');
+  onTestFinished(() => void process.kill(master, 'SIGKILL'));
+  await expect(opened[Symbol.asyncDispose]()).resolves.toBeUndefined();
 });
 
 test('idle sessions count among the eight of a connection', async () => {

@@ -3,7 +3,7 @@ import { program, runText } from './prelude.ts';
 
 /**
  * Runs a script that changes nothing. This program writes no files either. Header: `end secs`, text: the script.
- * `cat` waits for all processes that can write, so none of them writes into the next answer of the session.
+ * Standard output passes through `cat`, so a process that outlives the script cannot write into the next answer of the session.
  */
 export function readProgram(layout: HostLayout): string {
   return program(
@@ -14,7 +14,7 @@ kw_text "$length"
 kw_begin read
 since=$(kw_uptime)
 cd /
-{ status=$({ { ${runText('LC_ALL=C')} 3>&- 4>&-; echo $? >&3; } | cat >&4; } 3>&1); } 4>&1
+{ status=$({ { ${runText('LC_ALL=C')} 3>&- 4>&-; echo $? >&3; } | timeout "$((secs + 6))" cat >&4; } 3>&1); } 4>&1
 [ -n "$status" ] || exit 1
 kw_end "$(kw_outcome "$status" "$since" "$secs")"
 `,
