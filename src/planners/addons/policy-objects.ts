@@ -2,7 +2,7 @@ import type { Release } from '../../catalogue/release.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
 import { sharedDocument, text } from '../../model/scope.ts';
 import type { SharedDocument } from '../../model/scope.ts';
-import { POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
+import { AWAIT_FILE, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const NAMESPACE = 'kube-system';
 const NAME = 'kube-router-netpol';
@@ -48,7 +48,7 @@ function rulesFor({ images, upstreamImages }: Release) {
   ] as const;
 }
 
-const whenThere = <const P extends string>(path: P) => ({ exec: { command: ['test', '-e', path] }, periodSeconds: 1, timeoutSeconds: 5 }) as const;
+const whenThere = <const P extends string>(path: P) => ({ exec: { command: ['sh', '-c', AWAIT_FILE, 'probe', path] }, periodSeconds: 1, timeoutSeconds: 10 }) as const;
 
 function container(images: Release['images']) {
   return {
@@ -92,7 +92,7 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
       { name: 'KUBERNETES_SERVICE_PORT', value: text`${endpoint.port}` },
     ],
     // This probe runs only until the first rules are in force, because each check starts a process on every node.
-    startupProbe: { ...whenThere('/run/policies/applied'), failureThreshold: 300 },
+    startupProbe: { ...whenThere('/run/policies/applied'), failureThreshold: 75 },
     // The controller writes its rules at least every 5 minutes.
     livenessProbe: {
       exec: { command: ['sh', '-c', '[ ! -e /run/policies/applied ] || find /run/policies/applied -mmin -11 | grep -q .'] },

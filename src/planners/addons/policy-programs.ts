@@ -46,3 +46,9 @@ for set in $(ipset list -name | grep -E '^KUBE-(SRC|DST)-'); do ipset destroy "$
 touch /run/policies/removed
 exec sleep 2147483647
 ` as const;
+
+/**
+ * A probe that waits up to 4 s for the file `$1`. So the pod is ready as soon as the file exists, and not at the next probe. It counts without `$(...)`, which the kubelet would
+ * read as a variable.
+ */
+export const AWAIT_FILE = 'tries=; until [ -e "$1" ]; do [ "${#tries}" -lt 40 ] || exit 1; tries=x$tries; sleep 0.1; done' as const;
