@@ -128,16 +128,24 @@ it('does nothing before there is a cluster', () => {
   expect(readFileSync(root.at('calls'), 'utf8')).toBe('');
 });
 
-it('waits for a request with one watch, approves it without a pause, and ends the watch', () => {
+it.each([
+  ['at once next to the leader of etcd', 'echo etcd_server_is_leader 1', ''],
+  ['at once if etcd does not answer', 'exit 7', ''],
+  ['after a pause next to a follower', 'echo etcd_server_is_leader 0', 'pause 5\n'],
+])('waits for a request with one watch, approves it %s, and ends the watch', (_, metrics, pauses) => {
+  root.standIn('curl', metrics);
   writeFileSync(root.at('requests'), '');
   writeFileSync(root.at('later'), line({}));
   const watch = `echo $$ > ${root.at('pid')}; cp ${root.at('later')} ${root.at('requests')}; echo pending; exec tail -f /dev/null`;
   root.standIn('kubectl', `case "$*" in *--watch*) ${watch};; *' configmap '*) cat ${root.at('addresses')};; *certificatesigningrequests*) cat ${root.at('requests')};; esac`);
   const shell = kubeletApproverFiles[0]!.text.replaceAll(ADMIN_CONF, root.at('admin.conf'));
-  execFileSync('/bin/sh', ['-c', `sleep() { exit 0; }\n${shell}`], {
+  const sleep = `sleep() { ! grep -q 'certificate approve' ${root.at('calls')} || exit 0; echo pause "$1"; }`;
+  const said = execFileSync('/bin/sh', ['-c', `${sleep}\n${shell}`], {
+    encoding: 'utf8',
     env: { PATH: `${root.at('bin')}:${process.env['PATH']}`, RUNTIME_DIRECTORY: root.at('run') },
     timeout: 30_000,
   });
+  expect(said).toBe(pauses);
   expect(root.calls()[0]).toContain('--watch');
   expect(root.calls().at(-1)).toMatch(/certificate approve csr-abcde$/);
   expect(() => process.kill(Number(root.read('pid')), 0)).toThrow('ESRCH');

@@ -10,6 +10,9 @@ const UNIT_PATH = `/etc/systemd/system/${KUBELET_APPROVER_UNIT}`;
 /** The files that the approver is started with. */
 export const KUBELET_APPROVER_INPUTS: readonly string[] = [APPROVE_KUBELETS, UNIT_PATH];
 
+/** kubeadm's address for them. If etcd does not answer there, the approver does not wait. */
+const ETCD_METRICS = 'http://127.0.0.1:2381/metrics';
+
 const { namespace, name } = KUBELET_ADDRESSES;
 const get = (...words: readonly string[]): string => kubectl('--request-timeout=30s', 'get', ...words);
 const ADDRESSES = '{{range $node, $addresses := .data}}{{$node}} {{$addresses}}{{"\\n"}}{{end}}';
@@ -102,6 +105,11 @@ await_request() {
   { kill $!; wait $!; } 2> /dev/null
 }
 
+# Every approver sees the same request. The one next to the leader of etcd goes first, so that the others find it approved.
+let_leader_go_first() {
+  if curl -s --noproxy '*' --max-time 2 ${ETCD_METRICS} | grep -qx 'etcd_server_is_leader 0'; then sleep 5; fi
+}
+
 printf '[req]\\ndistinguished_name=dn\\nstring_mask=nombstr\\n[dn]\\n' > "$d/openssl.cnf"
 openssl ecparam -name prime256v1 -genkey -noout -out "$d/key"
 point=$(openssl pkey -in "$d/key" -pubout -outform DER | tail -c 64 | od -An -v -tx1 | tr -d ' \\n')
@@ -110,7 +118,7 @@ ecdsa_with_sha256=300a06082a8648ce3d040302
 # While requests stay pending, it looks often for a minute, because nodes may be joining, then more and more rarely.
 idle=0
 while :; do
-  [ "$idle" -gt 0 ] || await_request
+  [ "$idle" -gt 0 ] || { await_request; let_leader_go_first; }
   if look || [ ! -s "$d/requests" ]; then idle=0; else idle=$((idle + 1)); fi
   if [ "$idle" -lt 16 ]; then pause=3; elif [ "$idle" -lt 72 ]; then pause=$((idle - 12)); else pause=60; fi
   sleep "$pause"
