@@ -91,6 +91,8 @@ async function judgeIdentity(node: string, { fleet, expected, reader }: GateWorl
   const target = expected?.nodes.find(({ name }) => name === node);
   if (host === undefined || expected === undefined || target === undefined) return closed(`${node} is not in the fleet`);
   const [facts, seen] = await Promise.all([observeHost(host, identityProbes(target), signal), reader.read(signal)]);
+  if (facts.state === 'known' && !facts.value.processes.some(({ name }) => name === 'kubelet'))
+    return closed(`the kubelet does not run on ${node}`, [`read journalctl -u kubelet on ${node}`]);
   const { findings, unknown } = identityFindings(node, { expected, snapshot: { hosts: { [laneId(node)]: facts }, cluster: seen } });
   if (findings.length + unknown.length === 0) return { open: true };
   const details = [

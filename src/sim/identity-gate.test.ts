@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { ClusterReader } from '../app/look/cluster-reader.ts';
+import { judgeGate } from '../app/run/judge-gate.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { unknown } from '../plan/fact.ts';
+import { laneId } from '../plan/plan.ts';
+import { identityOf } from '../planners/join.ts';
+import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { expectedOf } from '../rules/verify/expected-cluster.ts';
+import { applyOn, loadedOf } from './deployment.ts';
+import { SimOperator } from './sim-operator.ts';
+import { SimWorld } from './sim-world.ts';
+
+it('the proof of a node whose kubelet has stopped says so, and suspects no other node', async () => {
+  const cluster = clusterOf(plainEntry);
+  const world = new SimWorld(cluster, new VirtualClock());
+  await applyOn(world, loadedOf(cluster));
+  const { fleet } = new SimOperator(world);
+  const reader = new ClusterReader(fleet, [laneId('cp-1')], { hosts: {}, cluster: unknown('not looked at') });
+  const judge = () => world.clock.drive(judgeGate(identityOf('w-1'), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal));
+  expect(await judge()).toEqual({ open: true });
+  const machine = world.machine('w-1');
+  const { units } = machine.facts;
+  machine.facts = { ...machine.facts, units: { ...units, 'kubelet.service': { ...units['kubelet.service']!, active: 'inactive', mainPid: 0 } } };
+  expect(await judge()).toMatchObject({ open: false, mayOpen: true, why: 'the kubelet does not run on w-1' });
+});
