@@ -231,7 +231,7 @@ async function planFrom(loaded: LoadedCluster, source: ArtifactSource, context: 
 }
 
 /** Rejects what the user has not allowed, and what pods prevent. */
-async function refuseUnallowed(answer: DeployAnswer, { cluster }: Snapshot, context: PlanContext): Promise<void> {
+async function refuseUnallowed(answer: DeployAnswer, { cluster, hosts }: Snapshot, context: PlanContext): Promise<void> {
   const { signal, consents, fleet, onProgress } = context;
   checkRemovalConsents(answer.removals, context);
   checkMemberConsents(answer.unstarted, context);
@@ -239,8 +239,9 @@ async function refuseUnallowed(answer: DeployAnswer, { cluster }: Snapshot, cont
   if (cluster.state !== 'known') return;
   const asked = fleet.get(cluster.value.via);
   if (asked === undefined) return;
+  const seen = hosts[cluster.value.via];
   const [waiting] = await Promise.all([
-    refuseBlockedDrains(answer, asked, signal, cluster.value.nodes),
+    refuseBlockedDrains(answer, asked, signal, { nodes: cluster.value.nodes, lock: seen?.state === 'known' ? seen.value.lock : undefined }),
     consents === undefined ? undefined : refuseRejectedPods(answer.plan, asked, signal),
   ]);
   for (const line of waiting) onProgress(line);

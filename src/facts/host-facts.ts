@@ -76,6 +76,8 @@ export interface LockFact {
   readonly expires: string;
   /** Neither released nor expired, by the host's own clock. */
   readonly isHeld: boolean;
+  /** Its run never released it, for example after a crash. */
+  readonly isExpired?: true;
 }
 
 export interface PlatformFacts {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { parseLock } from '../../facts/observe/parse-lock.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { DeployAnswer } from '../../planners/plan-deploy.ts';
 import { refuseBlockedDrains } from './refuse-blocked-drains.ts';
@@ -34,9 +35,23 @@ it('waits for a budget that the drain of an interrupted run has used up, but not
   const check = (desiredHealthy: number, nodes: ClusterFacts['nodes']) => {
     const budget = { metadata: { name: 'web', namespace: 'shop' }, spec: { selector: {} }, status: { disruptionsAllowed: 0, expectedPods: 2, desiredHealthy } };
     const host = { read: async () => [[budget], [pod('a')]].map((items) => JSON.stringify({ items })).join('\u001E') } as unknown as Host;
-    return refuseBlockedDrains(removal, host, new AbortController().signal, nodes);
+    return refuseBlockedDrains(removal, host, new AbortController().signal, { nodes });
   };
   expect(await check(1, marked)).toEqual([]);
   await expect(check(2, marked)).rejects.toMatchObject({ code: 'refused' });
   await expect(check(1, {})).rejects.toMatchObject({ code: 'refused' });
+});
+
+it('waits for a budget that a crashed run has used up with the drain of a node that has left since', async () => {
+  const check = (desiredHealthy: number, until: number) => {
+    const budget = { metadata: { name: 'web', namespace: 'shop' }, spec: { selector: {} }, status: { disruptionsAllowed: 0, expectedPods: 2, desiredHealthy } };
+    const host = { read: async () => [[budget], [pod('a')]].map((items) => JSON.stringify({ items })).join('\u001E') } as unknown as Host;
+    const lock = parseLock(`${JSON.stringify({ token: 4, runId: 'r', until, holder: {} })}\n100\n`);
+    return refuseBlockedDrains(removal, host, new AbortController().signal, { lock });
+  };
+  const [held, expired, released] = [130, 70, 0];
+  expect(await check(1, held)).toEqual([]);
+  expect(await check(1, expired)).toEqual([]);
+  await expect(check(2, held)).rejects.toMatchObject({ code: 'refused' });
+  await expect(check(1, released)).rejects.toMatchObject({ code: 'refused' });
 });

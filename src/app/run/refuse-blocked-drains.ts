@@ -3,6 +3,7 @@ import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { blockedEvictions, waitingEvictions } from '../../facts/decisions/blocked-evictions.ts';
 import type { Budget, DrainedPod } from '../../facts/decisions/blocked-evictions.ts';
+import type { LockFact } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import { needsDrain } from '../../planners/changes/departures.ts';
 import type { DeployAnswer } from '../../planners/plan-deploy.ts';
@@ -51,6 +52,13 @@ interface Drains {
   readonly canWait: boolean;
 }
 
+/** Traces of a run that did not end. */
+interface EarlierRun {
+  readonly nodes?: ClusterFacts['nodes'];
+  /** The lock of a control plane, which every run takes. */
+  readonly lock?: LockFact | undefined;
+}
+
 /**
  * Throws `refused` with every pod that cannot leave its node, for all nodes that the plan drains, before anything is cordoned. `host` is a control plane.
  * Returns lines about drains that have to wait for new pods.
@@ -59,12 +67,12 @@ export async function refuseBlockedDrains(
   { plan, removals }: Pick<DeployAnswer, 'plan' | 'removals'>,
   host: Host,
   signal: AbortSignal,
-  nodes: ClusterFacts['nodes'] = {},
+  { nodes = {}, lock }: EarlierRun = {},
 ): Promise<readonly string[]> {
   const leaving = removals.filter(needsDrain).map(({ node }) => node);
   const drained = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'node-drained' ? [action.node] : [])));
-  // The drain of an interrupted run may have used the budgets up, until the new pods are ready.
-  const isContinued = leaving.some((node) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
+  // The drain of an interrupted run may have used the budgets up, until the new pods are ready. If its node has left since, only the lock shows the crash.
+  const isContinued = lock?.isHeld === true || lock?.isExpired === true || leaving.some((node) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
   const ofRemovals = await refuseDrains({ nodes: leaving, canWait: isContinued }, host, signal);
   return [...ofRemovals, ...(await refuseDrains({ nodes: drained.filter((node) => !leaving.includes(node)), canWait: true }, host, signal))];
 }

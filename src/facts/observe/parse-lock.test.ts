@@ -5,10 +5,10 @@ const holder = { runId: 'r1', token: 4, owner: 'ops@desk pid 7', since: '2026-01
 const file = (until: number): string => JSON.stringify({ token: 4, runId: 'r1', until, holder });
 
 it.each([
-  ['held', 131, true],
-  ['expired', 130, false],
-  ['given back', 0, false],
-])('is %s', (_what, until, isHeld) => expect(parseLock(`${file(until)}\n130\n`)).toEqual({ ...holder, isHeld }));
+  ['held', 131, { isHeld: true }],
+  ['expired', 130, { isHeld: false, isExpired: true }],
+  ['given back', 0, { isHeld: false }],
+])('is %s', (_what, until, state) => expect(parseLock(`${file(until)}\n130\n`)).toEqual({ ...holder, ...state }));
 
 it('may never have been taken', () => expect(parseLock('')).toBeUndefined());
 

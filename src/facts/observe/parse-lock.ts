@@ -31,7 +31,8 @@ function readLock(text: string): LockFact | undefined {
   try {
     const { token, runId, until, holder } = JSON.parse(line) as LockFile;
     const { owner, since, expires } = holder;
-    return { token, runId, owner, since, expires, isHeld: until > Number(clock) };
+    const isHeld = until > Number(clock);
+    return { token, runId, owner, since, expires, isHeld, ...(!isHeld && until > 0 && { isExpired: true }) };
   } catch {
     // The host's lock program ignores such a file and writes a new one.
     return undefined;
