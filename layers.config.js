@@ -14,6 +14,8 @@ export const layers = {
   model: [],
   catalogue: ['model'],
   spec: ['model', 'catalogue'],
+  // catalogue: the images of a release.
+  parts: ['model', 'catalogue'],
   shell: [],
   plan: [],
   facts: ['model', 'shell', 'plan'],
@@ -21,25 +23,25 @@ export const layers = {
   // catalogue: supported distributions, and names of their packages.
   rules: ['facts', 'model', 'catalogue'],
   // shell: paths on a host. Planners contain no shell scripts.
-  planners: ['actions', 'facts', 'rules', 'plan', 'model', 'catalogue', 'shell'],
+  planners: ['parts', 'actions', 'facts', 'rules', 'plan', 'model', 'catalogue', 'shell'],
   engine: ['plan'],
   process: ['shell'],
   // process: it starts the program `ssh`.
   hosts: ['shell', 'process'],
   artifacts: ['catalogue', 'process', 'hosts', 'shell'],
   lab: ['artifacts', 'hosts', 'process', 'shell', 'catalogue'],
-  app: ['contract', 'model', 'catalogue', 'spec', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
+  app: ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
   render: ['contract', 'app'],
   // Commands pass the results of `app/` to `render/`.
   // shell: quoting, for commands in messages.
   cli: ['contract', 'app', 'render', 'shell'],
   // A simulated world for tests and measurements. It is not part of the product.
-  sim: ['contract', 'model', 'catalogue', 'spec', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'hosts', 'artifacts', 'app'],
+  sim: ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'hosts', 'artifacts', 'app'],
   main: everything,
 };
 
 /** Folders of pure code, which reaches no files, programs, machines or clocks. */
-export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
+export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
 
 /** Modules of Node that reach outside the process. The folders in `pureFolders` may not import them. */
 export const impureBuiltins = [

@@ -2,8 +2,8 @@ import type { Action } from '../actions/action.ts';
 import { clusterKey } from '../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
 import type { Need, Planned } from '../plan/plan.ts';
-import { FLANNEL_WORKLOAD } from './addons/flannel.ts';
-import { POLICY_WORKLOAD } from './addons/policy-objects.ts';
+import { FLANNEL_WORKLOAD } from '../parts/network/flannel/flannel-objects.ts';
+import { POLICY_WORKLOAD } from '../parts/addons/policies/policy-objects.ts';
 import type { DraftBoard } from './draft-board.ts';
 import { CONTROL_PLANES, after, means } from './step-types.ts';
 

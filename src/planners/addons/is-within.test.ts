@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { releases } from '../../catalogue/catalogue.ts';
 import { ADDON_OBJECTS, objectName } from '../../facts/addon-objects.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
-import { coreDnsObjects } from './coredns.ts';
-import { flannelObjects } from './flannel.ts';
+import { coreDnsObjects } from '../../parts/addons/coredns/coredns-objects.ts';
+import { flannelObjects } from '../../parts/network/flannel/flannel-objects.ts';
 import { isWithin } from './is-within.ts';
 import { kubeProxyChanges } from './kube-proxy-request.ts';
-import { METRICS_SERVER_COMPANIONS, metricsServerObjects } from './metrics-server.ts';
-import { policyObjects } from './policy-objects.ts';
+import { METRICS_SERVER_COMPANIONS, metricsServerObjects } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
+import { policyObjects } from '../../parts/addons/policies/policy-objects.ts';
 
 const applied = {
   spec: {

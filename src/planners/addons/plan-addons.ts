@@ -14,13 +14,13 @@ import { proveStep } from '../join.ts';
 import { prepareStep } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
-import { COREDNS_WORKLOAD, coreDnsObjects } from './coredns.ts';
-import { FLANNEL_WORKLOAD, flannelObjects } from './flannel.ts';
+import { COREDNS_WORKLOAD, coreDnsObjects } from '../../parts/addons/coredns/coredns-objects.ts';
+import { FLANNEL_WORKLOAD, flannelObjects } from '../../parts/network/flannel/flannel-objects.ts';
 import { kubeProxyChanges, kubeProxyRequest } from './kube-proxy-request.ts';
 import { KUBE_PROXY_STEP, coreDnsGoal } from './plan-kubeadm-addons.ts';
 import { digestOf, objectsAction } from './objects-action.ts';
 import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
-import { METRICS_SERVER_COMPANIONS, METRICS_SERVER_WORKLOAD, metricsServerObjects } from './metrics-server.ts';
+import { METRICS_SERVER_COMPANIONS, METRICS_SERVER_WORKLOAD, metricsServerObjects } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
 
 const READY_SECONDS = 180;
 const ROLLOUT_SECONDS = 180;

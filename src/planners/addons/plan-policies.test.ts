@@ -6,9 +6,9 @@ import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { livingSnapshot, neverJoined, withCluster } from '../testing/living.ts';
-import { FLANNEL_WORKLOAD } from './flannel.ts';
+import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
 import { READY_STEP } from './plan-addons.ts';
-import { POLICY_WORKLOAD } from './policy-objects.ts';
+import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
 import { POLICY_STEP } from './plan-policies.ts';
 
 const fileWith = (policy?: 'enabled' | 'disabled') => {

@@ -3,7 +3,7 @@ import { enforcesPolicies } from '../../model/network-policy.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, goal, means } from '../step-types.ts';
-import { POLICY_COMPANIONS, POLICY_WORKLOAD, policyObjects, policyRemovalObjects } from './policy-objects.ts';
+import { POLICY_COMPANIONS, POLICY_WORKLOAD, policyObjects, policyRemovalObjects } from '../../parts/addons/policies/policy-objects.ts';
 import { objectsAction } from './objects-action.ts';
 
 export const POLICY_STEP = 'cluster/network-policies';

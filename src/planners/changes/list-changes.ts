@@ -1,8 +1,8 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import { FLANNEL_WORKLOAD } from '../addons/flannel.ts';
-import { METRICS_SERVER_WORKLOAD } from '../addons/metrics-server.ts';
+import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
+import { METRICS_SERVER_WORKLOAD } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../draft-board.ts';

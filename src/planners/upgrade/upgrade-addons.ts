@@ -3,7 +3,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
-import { COREDNS_WORKLOAD } from '../addons/coredns.ts';
+import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
 import { kubeProxyChanges, kubeProxyRequest } from '../addons/kube-proxy-request.ts';
 import { coreDnsChanges, coreDnsSpread } from '../addons/plan-addons.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';

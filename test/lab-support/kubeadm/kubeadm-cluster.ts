@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { metricsServerObjects } from '../../../src/planners/addons/metrics-server.ts';
+import { metricsServerObjects } from '../../../src/parts/addons/metrics-server/metrics-server-objects.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { read } from '../on-machine.ts';
 import { cachedKubectl, kubectl, tryKubectl } from '../operator-kubectl.ts';

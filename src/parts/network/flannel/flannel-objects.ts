@@ -1,8 +1,8 @@
-import type { Release } from '../../catalogue/release.ts';
-import type { ClusterWide } from '../../model/cluster.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
-import { sharedDocument, sharedJson, text } from '../../model/scope.ts';
-import type { SharedDocument } from '../../model/scope.ts';
+import type { Release } from '../../../catalogue/release.ts';
+import type { ClusterWide } from '../../../model/cluster.ts';
+import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import { sharedDocument, sharedJson, text } from '../../../model/scope.ts';
+import type { SharedDocument } from '../../../model/scope.ts';
 
 const NAMESPACE = 'kube-flannel';
 export const FLANNEL_WORKLOAD = 'kube-flannel/DaemonSet/kube-flannel-ds';

@@ -1,8 +1,8 @@
-import type { Release } from '../../catalogue/release.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
-import { sharedDocument } from '../../model/scope.ts';
-import type { SharedDocument } from '../../model/scope.ts';
-import { spreadOverNodes } from './spread.ts';
+import type { Release } from '../../../catalogue/release.ts';
+import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import { sharedDocument } from '../../../model/scope.ts';
+import type { SharedDocument } from '../../../model/scope.ts';
+import { spreadOverNodes } from '../spread.ts';
 
 const NAMESPACE = 'kube-system';
 export const METRICS_SERVER_WORKLOAD = `${NAMESPACE}/Deployment/metrics-server`;

@@ -1,7 +1,7 @@
-import type { Release } from '../../catalogue/release.ts';
-import type { ClusterWide } from '../../model/cluster.ts';
-import { sharedDocument, text } from '../../model/scope.ts';
-import type { SharedDocument } from '../../model/scope.ts';
+import type { Release } from '../../../catalogue/release.ts';
+import type { ClusterWide } from '../../../model/cluster.ts';
+import { sharedDocument, text } from '../../../model/scope.ts';
+import type { SharedDocument } from '../../../model/scope.ts';
 import { AWAIT_FILE, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const NAMESPACE = 'kube-system';

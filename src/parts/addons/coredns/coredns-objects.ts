@@ -1,7 +1,7 @@
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
-import { sharedDocument } from '../../model/scope.ts';
-import type { SharedDocument } from '../../model/scope.ts';
-import { spreadOverNodes } from './spread.ts';
+import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import { sharedDocument } from '../../../model/scope.ts';
+import type { SharedDocument } from '../../../model/scope.ts';
+import { spreadOverNodes } from '../spread.ts';
 
 export const COREDNS_WORKLOAD = 'kube-system/Deployment/coredns';
 
