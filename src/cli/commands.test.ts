@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabContext, MachineChoice } from '../app/lab.ts';
+import type { LabContext, MachineChoice } from '../app/lab/lab.ts';
 import { artifactListJson } from '../contract/artifact-list.ts';
 import { artifactPruneJson } from '../contract/artifact-prune.ts';
 import type { LabListJson } from '../contract/lab-list.ts';

@@ -4,13 +4,13 @@ import type { AppError } from '../errors/app-error.ts';
 import { exitCodes } from '../errors/codes.ts';
 import { harmless } from '../render/harmless.ts';
 import { buildCli } from './application.ts';
-import { completionLines } from './complete.ts';
-import { COMPLETE_COMMAND } from './completion-scripts.ts';
+import { completionLines } from './completion/complete.ts';
+import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
 import type { CliContext, Interruption } from './context.ts';
-import { combined, toAppError } from './failure.ts';
+import { combined, toAppError } from './failures/failure.ts';
 import type { Streams, Terminal } from './terminal.ts';
 import { fitted, terminalOf, withSpacedOutput } from './terminal.ts';
-import { unknownCommand, usageError } from './usage-error.ts';
+import { unknownCommand, usageError } from './failures/usage-error.ts';
 import type { Verbs } from './verbs.ts';
 
 /** Everything that the composition root, or a test, provides. */
@@ -49,7 +49,7 @@ export async function runCli(given: readonly string[], { streams, interruption, 
   if (first === undefined) return endedAs(Number(process.exitCode), interruption);
   const failure = combined([first, ...others]);
   // Loaded only here, because its schemas take longer to load than everything else at the start.
-  const { writeFailure } = await import('./write-failure.ts');
+  const { writeFailure } = await import('./failures/write-failure.ts');
   writeFailure(failure, terminal);
   return endedAs(failure.exitCode, interruption);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listCertificates } from '../app/list-certificates.ts';
+import { listCertificates } from '../app/inspect/list-certificates.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';

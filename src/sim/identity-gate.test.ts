@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ClusterReader } from '../app/look/cluster-reader.ts';
-import { judgeGate } from '../app/run/judge-gate.ts';
+import { judgeGate } from '../app/gates/judge-gate.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { unknown } from '../plan/fact.ts';
 import { laneId } from '../plan/plan.ts';

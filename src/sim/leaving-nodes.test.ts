@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Fleet } from '../app/look/observe-fleet.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { planClusterReset } from '../app/plan-cluster-reset.ts';
+import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import { reportedIn } from '../model/reported.ts';
 import { inputFor } from '../planners/testing/deploy-input.ts';
 import { withCluster, withHost } from '../planners/testing/living.ts';
 import { planDeploy } from '../planners/plan-deploy.ts';
-import { clusterStatus } from '../app/status.ts';
+import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
 import type { NodeFact } from '../facts/cluster-facts.ts';

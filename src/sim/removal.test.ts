@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Fleet } from '../app/look/observe-fleet.ts';
-import { clusterStatus } from '../app/status.ts';
+import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Cluster } from '../model/cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { refuseUnreviewed } from '../app/run/refuse-unreviewed.ts';
+import { refuseUnreviewed } from '../app/refusals/refuse-unreviewed.ts';
 import type { PlanJson } from '../contract/plan.ts';
 import { planSchema } from '../contract/plan.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';

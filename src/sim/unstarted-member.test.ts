@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import { planWithArtifacts } from '../app/plan-cluster.ts';
-import type { Consent } from '../app/preflight.ts';
-import { clusterStatus } from '../app/status.ts';
+import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
+import type { Consent } from '../app/deploy/preflight.ts';
+import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { NodeEntry } from '../planners/testing/any-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toJson } from '../../src/app/run/plan-json.ts';
+import { toJson } from '../../src/app/plans/plan-json.ts';
 import { minors } from '../../src/catalogue/catalogue.ts';
 import { planDeploy } from '../../src/planners/plan-deploy.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';

@@ -1,9 +1,9 @@
-import { applyCluster } from '../../src/app/apply-cluster.ts';
+import { applyCluster } from '../../src/app/run/apply-cluster.ts';
 import * as clusterFile from '../../src/app/files/cluster-file.ts';
 import * as editedFile from '../../src/app/files/save-edited-file.ts';
 import type { Reach } from '../../src/app/look/look-at-leaving.ts';
-import * as reset from '../../src/app/plan-cluster-reset.ts';
-import { planWithArtifacts } from '../../src/app/plan-cluster.ts';
+import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
+import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
 import type { Verbs } from '../../src/cli/verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
 import { laneId } from '../../src/plan/plan.ts';

@@ -6,7 +6,7 @@ import { lockDifferences } from '../../src/app/artifacts/lock-differences.ts';
 import { neededArtifacts } from '../../src/app/artifacts/needed-artifacts.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { journalDirectory, leftByLastRun } from '../../src/app/run/run-journal.ts';
-import { lastRunOf } from '../../src/app/status.ts';
+import { lastRunOf } from '../../src/app/inspect/status.ts';
 import { hostArchitecture } from '../../src/artifacts/architecture.ts';
 import { artifactVersion, clusterArtifacts } from '../../src/artifacts/artifact.ts';
 import { readIndex } from '../../src/artifacts/bundle-index.ts';

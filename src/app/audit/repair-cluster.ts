@@ -10,10 +10,10 @@ import { auditFindings } from '../../rules/audit/audit-rules.ts';
 import type { RuleResult } from '../../rules/finding.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
-import { checkWellFormed, toJson } from '../run/plan-json.ts';
-import { refuseRejectedPods } from '../run/refuse-rejected-pods.ts';
+import { checkWellFormed, toJson } from '../plans/plan-json.ts';
+import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
 import { journalDirectory, leftByLastRun } from '../run/run-journal.ts';
-import type { RunnablePlan } from '../run/runnable-plan.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { AuditRequest } from './audit-cluster.ts';
 import { lookAtCluster, onlyOf, reportOf } from './audit-cluster.ts';
 

@@ -14,7 +14,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { lookForLock } from '../artifacts/artifact-lock.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
-import { notWritten } from '../run/not-written.ts';
+import { notWritten } from '../files/not-written.ts';
 import { encrypted } from './age.ts';
 import type { SeenMember } from './choose-member.ts';
 import { chooseMember } from './choose-member.ts';

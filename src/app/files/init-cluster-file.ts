@@ -7,7 +7,7 @@ import { clusterFileTemplate } from '../../spec/cluster-file-template.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { formatProblem, isError } from '../../spec/problem.ts';
 import { DEFAULT_RANGES } from '../../spec/schema.ts';
-import { isFolder, notWritten } from '../run/not-written.ts';
+import { isFolder, notWritten } from './not-written.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
 
 /** Choices of the user. Missing ones have defaults. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../../errors/app-error.ts';
-import { notWritten } from '../run/not-written.ts';
+import { notWritten } from './not-written.ts';
 import type { LoadedCluster } from './cluster-file.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
 

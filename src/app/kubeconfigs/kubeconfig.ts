@@ -10,7 +10,7 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { notWritten } from '../run/not-written.ts';
+import { notWritten } from '../files/not-written.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { firstAgreed } from './first-agreed.ts';

@@ -4,13 +4,13 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import { collectRuns, runningScripts } from '../run/collect-runs.ts';
-import type { RunningScript } from '../run/collect-runs.ts';
-import { isOursAndDead, lockedBy } from '../run/lock-owner.ts';
+import { collectRuns, runningScripts } from '../locks/collect-runs.ts';
+import type { RunningScript } from '../locks/collect-runs.ts';
+import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
 import { LOOK_PATIENCE_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
-import { takeOverLocks } from '../run/take-over.ts';
+import { takeOverLocks } from '../locks/take-over.ts';
 
 /** Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones. */
 const MOST_LOOKS = 5;

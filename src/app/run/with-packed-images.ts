@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import type { PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import type { PackedImages } from '../../artifacts/packed-images.ts';
 import { wantedFiles } from '../sharing/wanted-files.ts';
-import type { RunnablePlan } from './runnable-plan.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
 
 /**
  * Lets a plan import copies with compressed layers instead of its archives of images. This comes after planning, because plans and lock files must be the same on every

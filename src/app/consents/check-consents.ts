@@ -1,0 +1,78 @@
+import { AppError } from '../../errors/app-error.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
+import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
+import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
+import { suggest } from '../../spec/suggest.ts';
+import { wordsOfConsent } from './consent-words.ts';
+import type { Consent, Consents } from '../deploy/preflight.ts';
+import { UNSTARTED_MEMBER } from './member-consents.ts';
+import { MEMBERSHIP_CODES, isOfMembership } from './removal-consents.ts';
+
+const SHOWN = 10;
+
+/** Codes of the preflight rules. */
+export function checkCodes(): readonly string[] {
+  return preflightRules.map(({ code }) => code);
+}
+
+/** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
+export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents = { allowed: [] }): void {
+  // A node that leaves is not in the file.
+  const allowed = given.filter((consent) => !isOfMembership(consent) && consent.code !== UNSTARTED_MEMBER);
+  const codes = checkCodes();
+  const unknownCode = allowed.find(({ code }) => !codes.includes(code));
+  if (unknownCode !== undefined) throw unknownCodeError(unknownCode, codes);
+  checkConsentedNodes(cluster, allowed);
+}
+
+function unknownCodeError(consent: Consent, codes: readonly string[]): AppError {
+  const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
+  const meant = suggest(consent.code, [...codes, ...ofNodes]);
+  const message = `no check has the code ${JSON.stringify(consent.code)}`;
+  if (meant !== undefined) return new AppError('usage', message, { hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?` });
+  return new AppError('usage', message, { hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`, details: [...codes] });
+}
+
+/** Warnings about what the next version removes. */
+const OF_ONE_VERSION: readonly string[] = [removedApisUsed.code, flagsDropped.code];
+
+/** The consents that still count for the next version of an upgrade over several minor versions. Nobody has seen its warnings yet, and nodes have left by then. */
+export function consentsForNext({ allowed, ...rest }: Consents): Consents {
+  return { ...rest, allowed: allowed.filter((consent) => !isOfMembership(consent) && !OF_ONE_VERSION.includes(consent.code)) };
+}
+
+/** Throws `usage` if `--dead` names a node that is still in the file. */
+export function checkDead({ nodes }: Pick<Cluster, 'nodes'>, dead: readonly string[]): void {
+  const kept = dead.find((name) => nodes.some((node) => node.name === name));
+  if (kept === undefined) return;
+  throw new AppError('usage', `--dead ${kept} names a node that is still in the cluster file`, {
+    hint: `remove ${kept} from the file first, or use kubewright node remove --dead. To give its name to another machine, write that one into the file and run apply without --dead`,
+  });
+}
+
+/** Throws `usage` if `--until` does not name a worker of the file. */
+export function checkUntil({ nodes }: Pick<Cluster, 'nodes'>, until: string | undefined): void {
+  if (until === undefined || nodes.some(({ name, role }) => name === until && role === 'worker')) return;
+  const workers = nodes.filter(({ role }) => role === 'worker').map(({ name }) => name);
+  const isControlPlane = nodes.some(({ name }) => name === until);
+  throw new AppError(
+    'usage',
+    `--until ${until} ${isControlPlane ? 'names a control plane, and an upgrade always changes all of them' : 'does not name a node of the cluster file'}`,
+    {
+      hint:
+        workers.length === 0
+          ? 'the file has no workers. Run the command without --until'
+          : `name a worker: ${workers.slice(0, SHOWN).join(', ')}${workers.length > SHOWN ? ', ...' : ''}`,
+    },
+  );
+}
+
+/** Throws `usage` if `--allow` names a node that is not in the file. The user probably meant another one. */
+export function checkConsentedNodes({ nodes }: Pick<Cluster, 'nodes'>, allowed: readonly Consent[]): void {
+  const names: readonly string[] = nodes.map(({ name }) => name);
+  const strange = allowed.find(({ node }) => node !== undefined && !names.includes(node));
+  if (strange === undefined) return;
+  const more = names.length > SHOWN ? ` and ${names.length - SHOWN} more` : '';
+  throw new AppError('usage', `--allow ${wordsOfConsent(strange)} does not name a node of the cluster file`, { hint: `its nodes are ${names.slice(0, SHOWN).join(', ')}${more}` });
+}

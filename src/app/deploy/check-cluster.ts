@@ -1,0 +1,64 @@
+import { everyHostPackage } from '../../catalogue/distributions.ts';
+import type { ReportJson } from '../../contract/report.ts';
+import { errorCodes, exitCodes } from '../../errors/codes.ts';
+import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
+import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
+import { count } from '../../util/count.ts';
+import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import { readLock } from '../artifacts/artifact-lock.ts';
+import { fromMirror, publishedFor } from '../artifacts/artifact-source.ts';
+import { sourceToCheck } from '../releases/source-for-version.ts';
+import { checkConsents } from '../consents/check-consents.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import { observeSettled } from '../look/observe-settled.ts';
+import { doubtLines, refuseDisputed } from '../refusals/refuse-disputed.ts';
+import type { Consents, PreflightContext } from './preflight.ts';
+import { codeOfRefusal, howToGoOn, judgePreflight } from './preflight.ts';
+
+export interface Checked {
+  readonly report: ReportJson;
+  /** Exit code that `apply` would end with because of errors, warnings or unreachable nodes. Otherwise 0. */
+  readonly exitCode: number;
+  /** The next thing to do. Undefined if nothing prevents the deployment. */
+  readonly next: string | undefined;
+}
+
+export interface CheckContext extends PreflightContext {
+  readonly consents: Consents;
+  /** Source of the deployment. A bundle decides from where nodes get packages. */
+  readonly source?: SourceWish | undefined;
+}
+
+/**
+ * Runs only preflight: looks at every machine and judges it. Needs no artifacts and changes nothing. Throws `usage` if `--allow` names an unknown check or
+ * node, and `locked`. Throws `refused` if nodes must download programs that are not published.
+ */
+export async function checkCluster(loaded: LoadedCluster, context: CheckContext): Promise<Checked> {
+  checkConsents(loaded.cluster, context.consents);
+  context.onProgress(`looking at ${count(loaded.cluster.nodes.length, 'machine')}`);
+  const { pull } = loaded.cluster.wide;
+  // Without `--source`, choose a source as apply does, but only if that can reject the plan.
+  const source = context.source === undefined && pull === undefined ? undefined : await chosenSource(loaded, context);
+  if (source !== undefined && pull !== undefined) publishedFor(source, pull);
+  // A bundle can be checked now. Other sources would have to build or download first.
+  if (context.source?.source === 'bundle') await source?.obtain();
+  const packages = source?.packages ?? fromMirror;
+  const snapshot = await observeSettled([...preflightProbes, ...manualFlagProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
+    ...context,
+    controlPlanes: controlPlaneLanes(loaded.cluster.nodes),
+  });
+  refuseDisputed(loaded.cluster.nodes, snapshot);
+  for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
+  const judged = await judgePreflight(loaded, snapshot, { ...context, packages });
+  const { report, errors, warnings } = judged;
+  if (errors.length + warnings.length > 0) return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
+  // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.
+  const isWhole = Object.values(snapshot.hosts).every(({ state }) => state === 'known');
+  return { report, exitCode: isWhole ? exitCodes.ok : exitCodes.unreachable, next: undefined };
+}
+
+async function chosenSource({ path, cluster }: LoadedCluster, context: CheckContext): Promise<ArtifactSource> {
+  const file = await readLock(path);
+  return sourceToCheck(cluster.wide.kubernetesVersion, context.source, { ...context, lock: file?.lock });
+}

@@ -1,0 +1,174 @@
+import { hostArchitecture } from '../../artifacts/architecture.ts';
+import type { FindingJson, ReportJson } from '../../contract/report.ts';
+import { judgedReportJson } from '../../contract/report.ts';
+import { AppError } from '../../errors/app-error.ts';
+import type { ErrorCode } from '../../errors/codes.ts';
+import type { NetworkNode } from '../../facts/network/network-plan.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { laneId } from '../../plan/plan.ts';
+import type { PackagesWay, PreflightInput } from '../../rules/preflight/preflight-input.ts';
+import { preflightView } from '../../rules/preflight/preflight-input.ts';
+import { machineNotReached } from '../../rules/preflight/machine-not-reached.ts';
+import { preflightFindings } from '../../rules/preflight/preflight-rules.ts';
+import { sudoRefused } from '../../rules/preflight/sudo-refused.ts';
+import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { count } from '../../util/count.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { fromMirror } from '../artifacts/artifact-source.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+import { heldByLiveRuns } from '../look/observe-settled.ts';
+import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
+import { lookAtUpgrade } from '../look/look-at-upgrade.ts';
+import { tryNetwork } from '../look/try-network.ts';
+
+/** One value of `--allow`: a code, for one node or for all. */
+export interface Consent {
+  readonly code: string;
+  readonly node?: string;
+}
+
+/** The user's answers to warnings. */
+export interface Consents {
+  readonly allowed: readonly Consent[];
+  /** Asks the user whether to continue despite the warnings in this report. Undefined if no one can answer. */
+  readonly ask?: (report: ReportJson) => Promise<boolean>;
+}
+
+export interface PreflightContext {
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+  readonly onProgress: (line: string) => void;
+  /** Only for a plan that will run. If a plan is only shown, warnings are reported and do not stop it. */
+  readonly consents?: Consents;
+  /** Where nodes get missing packages. Default: their mirror. */
+  readonly packages?: PackagesWay;
+}
+
+/** The result of preflight. */
+export interface Judged {
+  readonly report: ReportJson;
+  readonly errors: readonly FindingJson[];
+  /** Warnings that `--allow` does not permit. */
+  readonly warnings: readonly FindingJson[];
+  /** An upgrade has no way back, so people see everything that could not be checked. */
+  readonly isUpgrade: boolean;
+}
+
+/** Judges the machines as they were seen. If some of them are not nodes yet, tests the network between all of them first. Changes nothing. */
+export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<Judged> {
+  const { fleet, signal, onProgress, consents, packages = fromMirror } = context;
+  const { nodes } = expectedOf(cluster);
+  const input: PreflightInput = {
+    wide: cluster.wide,
+    nodes,
+    architecture: hostArchitecture(),
+    packages,
+    kubeletFlags: minor.settings.flags.kubelet,
+    snapshot,
+    network: undefined,
+  };
+  const among = networkNodes(input);
+  const [held] = heldByLiveRuns(snapshot);
+  const isWanted = among.length > 1 && among.some(({ isFresh }) => isFresh);
+  const isTried = isWanted && held === undefined;
+  if (isWanted && held !== undefined) onProgress(`skipping the test of the network between machines: ${held[0]} is locked by ${held[1].owner}`);
+  if (isTried) onProgress(`testing the network between ${count(among.length, 'machine')}`);
+  const network = isTried ? await tryNetwork({ fleet, wide: cluster.wide, nodes: among, signal }) : undefined;
+  const upgrade = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
+  const { findings, unknown: unseen } = preflightFindings({ ...input, network, upgrade, manualFlags: manualFlags(cluster, snapshot) });
+  // Nobody has asked the others.
+  const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, consents?.allowed ?? []));
+  return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined };
+}
+
+const DEFAULT_MTU = 1500;
+
+/** Machines that answered. */
+function networkNodes(input: PreflightInput): readonly (NetworkNode & { readonly mtu: number })[] {
+  const fresh = new Set(preflightView(input).fresh.map(({ node }) => node.name));
+  return input.nodes.flatMap(({ name, role, address }) => {
+    const host = hostOfNode(input.snapshot, name);
+    if (host.state !== 'known') return [];
+    const own = host.value.addresses.find((each) => each.address === address)?.interface;
+    const mtu = host.value.preflight?.links.find((link) => link.name === own)?.mtu ?? DEFAULT_MTU;
+    return [{ name, role, address, isFresh: fresh.has(name), mtu }];
+  });
+}
+
+function isAllowed({ code, node }: FindingJson, allowed: readonly Consent[]): boolean {
+  return allowed.some((consent) => consent.code === code && (consent.node === undefined || consent.node === node));
+}
+
+/**
+ * Returns if the plan may continue. Otherwise throws before any change, with the whole report as its answer. The code is `host-unreachable` if unreachable
+ * machines are the only problem, else `refused`. If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
+ */
+export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<readonly string[]> {
+  const judged = await judgePreflight(loaded, snapshot, context);
+  const { report, errors, warnings } = judged;
+  const { consents, onProgress } = context;
+  if (errors.length > 0) throw refusal(judged);
+  if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
+  for (const line of passedWords(judged)) onProgress(line);
+  return consents === undefined ? flagsFor(warnings) : [];
+}
+
+/** Lines about a preflight that lets the plan continue. */
+function passedWords({ report, warnings, isUpgrade }: Judged): readonly string[] {
+  const told = report.findings.filter(({ severity }) => severity === 'warning');
+  const said = warningLines(told);
+  const notices = report.findings.length - told.length;
+  const unseen = isUpgrade ? report.unknown.map(({ node, what, why }) => `not checked${node === undefined ? '' : ` on ${node}`}: ${what} (${why})`) : [];
+  const missing = report.unknown.length - unseen.length;
+  const rest = [...(notices === 0 ? [] : [count(notices, 'notice')]), ...(missing === 0 ? [] : [`${count(missing, 'check')} without a result`])];
+  return [
+    ...said,
+    ...unseen,
+    ...(warnings.length === 0 ? [] : [`to continue despite these warnings, apply needs ${flagsFor(warnings).join(' ')}`]),
+    ...(rest.length === 0 ? [] : [`preflight has ${rest.join(' and ')}. To see them, run kubewright apply --check`]),
+  ];
+}
+
+/** One line for each warning, with all nodes that share it. */
+function warningLines(warnings: readonly FindingJson[]): readonly string[] {
+  const nodes = new Map<string, readonly string[]>();
+  for (const { code, node, title, evidence } of warnings) {
+    const words = `${title}: ${evidence.join('; ')}`;
+    const key = JSON.stringify([code, words]);
+    nodes.set(key, [...(nodes.get(key) ?? []), ...(node === undefined ? [] : [node])]);
+  }
+  return [...nodes].map(([key, names]) => {
+    const [code = '', words = ''] = JSON.parse(key) as readonly string[];
+    return `warning ${code}${names.length === 0 ? '' : ` ${nameRanges(names)}`}: ${words}`;
+  });
+}
+
+function refusal(judged: Judged): AppError {
+  const { report, errors, warnings } = judged;
+  const counted = [...(errors.length === 0 ? [] : [count(errors.length, 'error')]), ...(warnings.length === 0 ? [] : [count(warnings.length, 'warning')])];
+  return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}; nothing was changed`, { hint: howToGoOn(judged), answer: report });
+}
+
+/** `refused` has precedence over unreachable machines and over logins that lack sudo rights. */
+export function codeOfRefusal({ errors, warnings }: Judged): ErrorCode {
+  const isOther = ({ code }: FindingJson): boolean => code !== machineNotReached.code && code !== sudoRefused.code;
+  return warnings.length > 0 || errors.some(isOther) ? 'refused' : 'host-unreachable';
+}
+
+/** Hint for errors and warnings that stop the plan. */
+export function howToGoOn({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>): string {
+  const advice = errors.length === 0 ? 'fix the warnings' : 'fix the errors';
+  return warnings.length === 0 ? `${advice} and run the command again` : `${advice}. To continue despite the warnings, add ${flagsFor(warnings).join(' ')}`;
+}
+
+/** If more nodes than this have a warning, one flag permits it on all nodes. */
+const MOST_FLAGS = 3;
+
+function flagsFor(warnings: readonly FindingJson[]): readonly string[] {
+  const isOnMany = (code: string): boolean => warnings.filter((warning) => warning.code === code).length > MOST_FLAGS;
+  return [...new Set(warnings.map(({ code, node }) => `--allow ${code}${node === undefined || isOnMany(code) ? '' : `=${node}`}`))];
+}

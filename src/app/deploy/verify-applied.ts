@@ -1,0 +1,76 @@
+import type { ReportJson } from '../../contract/report.ts';
+import { reportJson } from '../../contract/report.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { exitCodes } from '../../errors/codes.ts';
+import { pollUntil } from '../../util/poll.ts';
+import type { PollClock } from '../../util/poll.ts';
+import { adviceOf } from '../look/unseen-fact.ts';
+import type { VerifyRequest } from '../inspect/verify.ts';
+import { verifyCluster } from '../inspect/verify.ts';
+
+/** Time for changes to take effect. A `verify` that runs at the same time also ends within it. */
+const SETTLES_WITHIN_MS = 30_000;
+const LOOK_EVERY_MS = 5000;
+
+/** The result of the checks of `verify` after a run. */
+export interface Verification {
+  readonly report: ReportJson;
+  /** Same as the exit code of `verify`. */
+  readonly exitCode: number;
+}
+
+export interface AfterRun {
+  readonly verify?: typeof verifyCluster;
+  readonly clock?: PollClock;
+}
+
+/**
+ * Checks the cluster after a run. Repeats the checks for a limited time while they find something, and at least once. If the checks cannot run, the report lists the
+ * reason as something that could not be seen.
+ */
+export async function verifyApplied(request: VerifyRequest, { verify = verifyCluster, clock }: AfterRun = {}): Promise<Verification> {
+  const looks: Verification[] = [];
+  const check = async (): Promise<Verification | undefined> => {
+    const last = await verifyOnce(request, verify);
+    looks.push(last);
+    return last.exitCode === exitCodes.ok || request.signal.aborted ? last : undefined;
+  };
+  try {
+    return await pollUntil(check, {
+      what: 'the checks of verify to pass',
+      deadlineMs: SETTLES_WITHIN_MS,
+      everyMs: LOOK_EVERY_MS,
+      signal: request.signal,
+      ...(clock !== undefined && { clock }),
+    });
+  } catch (error) {
+    if (!isExpected(error)) throw error;
+    // The wait for the metrics of a new node can outlast the whole time. The other facts of that look are from its start.
+    if (looks.length === 1 && !request.signal.aborted) return verifyOnce(request, verify);
+    // The last report is more useful than a timeout error.
+    return looks.at(-1) ?? notVerified(error);
+  }
+}
+
+async function verifyOnce(request: VerifyRequest, verify: typeof verifyCluster): Promise<Verification> {
+  try {
+    const report = await verify(request);
+    return { report, exitCode: exitCodeOf(report) };
+  } catch (error) {
+    return notVerified(error);
+  }
+}
+
+/** Facts that a check could not see have precedence over findings, as in `verify`. */
+function exitCodeOf({ unknown, findings }: ReportJson): number {
+  if (unknown.length > 0) return exitCodes.unreachable;
+  return findings.some(({ severity }) => severity === 'error') ? exitCodes.findings : exitCodes.ok;
+}
+
+const isExpected = (error: unknown): error is AppError => error instanceof AppError && error.code !== 'internal';
+
+/** Turns the error into a report. Throws defects of kubewright. */
+function notVerified(error: unknown): Verification {
+  if (!isExpected(error)) throw error;
+  return { report: reportJson([], [{ what: 'the health of the cluster', why: error.message, advice: adviceOf(error) }]), exitCode: error.exitCode };
+}

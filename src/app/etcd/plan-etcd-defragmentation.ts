@@ -1,0 +1,31 @@
+import { AppError } from '../../errors/app-error.ts';
+import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { planDefragmentation } from '../../planners/etcd/plan-defragmentation.ts';
+import { count } from '../../util/count.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import { observeSettled } from '../look/observe-settled.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import { runnableFor } from '../deploy/plan-cluster.ts';
+import { checkWellFormed, toJson } from '../plans/plan-json.ts';
+import { refuseDisputed } from '../refusals/refuse-disputed.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+
+/** Looks at the control planes and plans the defragmentation of etcd. Changes nothing. Throws `refused` if no member may stop answering now. */
+export async function planEtcdDefragmentation({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
+  const controlPlanes = controlPlaneLanes(cluster.nodes);
+  const fleet = new Map([...context.fleet].filter(([lane]) => controlPlanes.includes(lane)));
+  context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
+  const snapshot = await observeSettled([], { ...context, fleet, controlPlanes });
+  refuseDisputed(cluster.nodes, snapshot);
+  const { cluster: seen } = snapshot;
+  if (seen.state !== 'known' || seen.value.etcdMembers.state !== 'known') {
+    const why = seen.state !== 'known' ? seen.why : seen.value.etcdMembers.state !== 'known' ? seen.value.etcdMembers.why : '';
+    throw new AppError('cluster-unreachable', `the members of etcd could not be checked: ${why}`, { retry: 'safe' });
+  }
+  const answer = planDefragmentation({ cluster, desired, snapshot });
+  if ('obstacle' in answer) throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+  const { plan, others } = answer;
+  if (others.length > 0) context.onProgress(`skipping the etcd members ${others.join(', ')}, which are not in the cluster file`);
+  checkWellFormed(plan);
+  return { ...runnableFor(cluster, snapshot), fleet, plan, json: toJson(cluster.wide.name, plan), refused: [], snapshot, artifacts: new Map() };
+}

@@ -1,0 +1,84 @@
+import type { CertificateJson, CertificateListJson } from '../../contract/certificate-list.ts';
+import { certificateListJson } from '../../contract/certificate-list.ts';
+import type { CertificateFact, HostFacts } from '../../facts/host-facts.ts';
+import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
+import { SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
+import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-cluster.ts';
+import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { compareStrings } from '../../util/canonical-json.ts';
+import { copyProbes } from '../keys/copied-logins.ts';
+import { LOOK_PATIENCE_MS } from '../look/look-at-fleet.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+import { observeFleet } from '../look/observe-fleet.ts';
+import { withAdvice } from '../look/unseen-fact.ts';
+
+const DAY_MS = 86_400_000;
+
+/** A kubelet without `serverTLSBootstrap` signs this certificate itself. Other kubelets ignore the file, which may be left from before. */
+const SELF_SIGNED_SERVING = '/var/lib/kubelet/pki/kubelet.crt';
+
+const probes: readonly ProbeRequest[] = [
+  ...certificateExpiry.probes({ role: 'control-plane' }),
+  ...[KUBELET_SERVING_CERTIFICATE, SELF_SIGNED_SERVING].map((path) => ({ probe: 'certificate', path }) as const),
+  { probe: 'kubeconfig', path: SUPER_ADMIN_CONF },
+];
+
+export interface CertificatesRequest {
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+}
+
+/** The certificates in the files of every node. Asks no API server, so it also works after they have expired. */
+export async function listCertificates({ cluster, fleet, signal }: CertificatesRequest): Promise<CertificateListJson> {
+  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], { signal, controlPlanes: [], patienceMs: LOOK_PATIENCE_MS });
+  return certificateListOf(expectedOf(cluster), { hosts }, new Date());
+}
+
+type Entry = readonly [path: string, certificate: CertificateFact | undefined];
+
+/** Converts what was seen to JSON. */
+export function certificateListOf({ name, nodes }: Pick<ExpectedCluster, 'name' | 'nodes'>, snapshot: Pick<Snapshot, 'hosts'>, now: Date): CertificateListJson {
+  const entries = nodes.flatMap((node) => {
+    const fact = hostOfNode(snapshot, node.name);
+    return fact.state === 'known' ? entriesOf(fact.value, node).map(([path, certificate]) => ({ node: node.name, path, certificate })) : [];
+  });
+  const certificates = entries.flatMap(({ node, path, certificate }): readonly CertificateJson[] => {
+    if (certificate === undefined) return [];
+    const { subject, notAfter } = certificate;
+    return [{ node, path, subject, notAfter, daysLeft: Math.floor((Date.parse(notAfter) - now.getTime()) / DAY_MS) }];
+  });
+  const unknown = nodes.flatMap((node) => {
+    const fact = hostOfNode(snapshot, node.name);
+    return fact.state === 'known' ? [] : [{ node: node.name, what: 'certificates', why: fact.why }];
+  });
+  return certificateListJson({
+    cluster: name,
+    time: now.toISOString(),
+    certificates: certificates.toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter)),
+    missing: entries.flatMap(({ node, path, certificate }) => (certificate === undefined ? [{ node, path }] : [])),
+    unknown: withAdvice(unknown, snapshot.hosts),
+  });
+}
+
+/** The files of a node. The certificate is undefined if a node of this role has one there, and this node does not. */
+function entriesOf(host: HostFacts, { role }: ExpectedNode): readonly Entry[] {
+  const expected = certificatesOn(host, role);
+  const paths = new Set(expected.map(([path]) => path));
+  const others = [
+    ...Object.entries(host.certificates).filter(([path]) => path !== SELF_SIGNED_SERVING || host.certificates[KUBELET_SERVING_CERTIFICATE] === undefined),
+    ...Object.entries(host.kubeconfigs).flatMap(([path, { clientCertificate }]) => (clientCertificate === undefined ? [] : [[path, clientCertificate] as const])),
+  ].filter(([path]) => !paths.has(path));
+  return [...expected, ...others].filter(([path, certificate]) => !isReference(host, path, certificate)).toSorted(([a], [b]) => compareStrings(a, b));
+}
+
+/** Whether a kubeconfig only names a file whose certificate is listed anyway, as the kubelet's does. */
+function isReference({ certificates, kubeconfigs }: HostFacts, path: string, certificate: CertificateFact | undefined): boolean {
+  if (certificate === undefined || kubeconfigs[path] === undefined || kubeconfigs[path].embedsCertificate === true) return false;
+  return Object.values(certificates).some(({ fingerprint }) => fingerprint === certificate.fingerprint);
+}

@@ -1,0 +1,134 @@
+import { statusJson } from '../../contract/status.ts';
+import type { StatusJson } from '../../contract/status.ts';
+import type { StatusView } from '../../facts/observe/status-view.ts';
+import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { laneId } from '../../plan/plan.ts';
+import { doubtsAbout } from '../../rules/evidence/control-plane-doubts.ts';
+import { endpointServer, expectedOf } from '../../rules/verify/expected-cluster.ts';
+import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { runningScripts } from '../locks/collect-runs.ts';
+import { isOursAndDead } from '../locks/lock-owner.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+import type { StatusSnapshot } from '../look/observe-status.ts';
+import { observeStatus } from '../look/observe-status.ts';
+import { journalDirectory, lastRun, unreadWords } from '../run/run-journal.ts';
+import type { DepartedNodes } from '../../facts/departed-nodes.ts';
+import { lookAtDeparted } from '../look/look-at-departed.ts';
+import type { ReturnedMachine } from '../look/look-at-departed.ts';
+import type { Reach } from '../look/look-at-leaving.ts';
+import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
+
+export interface StatusRequest {
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  /** Without it, machines of removed nodes are not looked for. */
+  readonly reach?: Reach;
+  readonly signal: AbortSignal;
+}
+
+/** Leaves half a second for closing the connections. */
+const ANSWER_MS = 9500;
+/** How long to look for machines of removed nodes. */
+const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
+
+/**
+ * The current state of a cluster, as far as it can be seen within ten seconds. Takes one round trip to each machine and one more to a control plane. Changes
+ * nothing and judges nothing.
+ */
+export async function clusterStatus({ cluster, fleet, reach, signal }: StatusRequest): Promise<StatusJson> {
+  const expected = expectedOf(cluster);
+  const roles = new Map(cluster.nodes.map(({ name, role }) => [laneId(name), role]));
+  const startMs = performance.now();
+  const snapshot = await observeStatus({
+    fleet,
+    controlPlanes: controlPlaneLanes(cluster.nodes),
+    probes: (lane) => statusProbes(roles.get(lane) ?? 'worker'),
+    signal,
+  });
+  const patienceMs = Math.max(LEAST_FOR_DEPARTED_MS, Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()));
+  const departed = departedNodes(expected, snapshot);
+  const returned = reach === undefined ? [] : await lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') });
+  return statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) });
+}
+
+/** Machines of removed nodes that `status` does not show anyway. Another machine may have the name by now. */
+function departedNodes({ nodes }: ExpectedCluster, { cluster }: StatusSnapshot): DepartedNodes {
+  if (cluster.state !== 'known') return {};
+  const registered = Object.values(cluster.value.nodes).filter(({ name }) => !nodes.some((node) => node.name === name));
+  const known = new Set([...nodes.map(({ address }) => address), ...registered.flatMap(({ internalIPs }) => internalIPs)]);
+  return Object.fromEntries(Object.entries(cluster.value.departed ?? {}).filter(([, address]) => !known.has(address)));
+}
+
+/** Converts what was seen to JSON. */
+export function statusOf(
+  expected: ExpectedCluster,
+  snapshot: StatusSnapshot,
+  { now, returned = [], lastRun, lastRunUnread }: LastRunSeen & { readonly now: Date; readonly returned?: readonly ReturnedMachine[] },
+): StatusJson {
+  const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
+  return statusJson({
+    cluster: expected.name,
+    time: now.toISOString(),
+    kubernetes: seen?.version ?? null,
+    via: seen?.via ?? null,
+    endpoint: { server: endpointServer(expected), apiServers: apiServersOf(seen, expected) },
+    nodes: [...nodeStatuses(expected, snapshot, now), ...returned.map((machine) => returnedStatus(machine, now))],
+    etcd: membersOf(seen),
+    ...(expected.snapshotsEveryHours !== undefined && { snapshotsEveryHours: expected.snapshotsEveryHours }),
+    ...(expected.uploadsTo !== undefined && { uploadsTo: expected.uploadsTo }),
+    lastRun,
+    ...(lastRunUnread !== undefined && { lastRunUnread }),
+    locks: knownHosts(snapshot).flatMap(([node, { lock }]) =>
+      lock?.isHeld === true
+        ? [{ node, owner: lock.owner, runId: lock.runId, since: lock.since, expires: lock.expires, ...(isOursAndDead(lock.owner) && { ended: true as const }) }]
+        : [],
+    ),
+    working: runningScripts(snapshot).map(({ lane, run }) => ({ node: lane, step: run.stepId })),
+    unknown: unseenOf(expected, snapshot),
+  });
+}
+
+/** Names of the nodes whose addresses the service `kubernetes` has. */
+function apiServersOf(seen: StatusView | undefined, { nodes }: ExpectedCluster): readonly string[] {
+  return (seen?.apiEndpoints ?? []).map((address) => nodes.find((node) => node.address === address)?.name ?? address).sort();
+}
+
+function membersOf(seen: StatusView | undefined): StatusJson['etcd'] {
+  if (seen?.etcdMembers.state !== 'known') return [];
+  return seen.etcdMembers.value.map(({ id, name, peerURLs: [peerURL], isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
+    ...{ id, name, leader: isLeader, learner: isLearner, healthy: isHealthy, alarms },
+    ...(name === '' && peerURL !== undefined && { address: new URL(peerURL).hostname }),
+    ...(database !== undefined && { database }),
+  }));
+}
+
+function unseenOf({ nodes }: ExpectedCluster, snapshot: StatusSnapshot): StatusJson['unknown'] {
+  const { cluster } = snapshot;
+  const hosts = [
+    ...nodes.flatMap(({ name }) => {
+      const fact = hostOfNode(snapshot, name);
+      return fact.state === 'known' ? [] : [{ node: name, what: 'the machine', why: fact.why }];
+    }),
+    ...doubtsAbout(nodes, snapshot).map(({ node, evidence }) => ({ node, what: 'its identity', why: evidence })),
+  ];
+  if (cluster.state !== 'known') return [...hosts, { what: 'nodes and etcd members', why: cluster.why }];
+  const { etcdMembers } = cluster.value;
+  return etcdMembers.state === 'known' ? hosts : [...hosts, { what: 'etcd members', why: etcdMembers.why }];
+}
+
+type LastRunSeen = Pick<StatusJson, 'lastRun' | 'lastRunUnread'>;
+
+/** The last run according to the journals in a directory. A journal that cannot be read does not end the command, and is reported. */
+export function lastRunOf(directory: string): LastRunSeen {
+  try {
+    const found = lastRun(directory);
+    if (found === undefined) return { lastRun: null };
+    const { startedAt, command = null, finished, unfinished, path } = found;
+    return { lastRun: { startedAt, command, result: finished?.result ?? null, stepsRun: finished?.stepsRun ?? null, unfinished, journal: path } };
+  } catch (error) {
+    return { lastRun: null, lastRunUnread: unreadWords(directory, error) };
+  }
+}

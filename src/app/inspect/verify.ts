@@ -1,0 +1,150 @@
+import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { AppError } from '../../errors/app-error.ts';
+import type { ReportJson } from '../../contract/report.ts';
+import { reportJson } from '../../contract/report.ts';
+import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { imageIn, imageVersion } from '../../facts/node-versions.ts';
+import type { PodViewPatience } from '../../facts/pod-view/await-probes.ts';
+import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { API_SERVER_PORT, roles } from '../../model/cluster.ts';
+import { unknown } from '../../plan/fact.ts';
+import type { Fact } from '../../plan/fact.ts';
+import type { LaneId } from '../../plan/plan.ts';
+import { laneId } from '../../plan/plan.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
+import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { rankOf } from '../../rules/verify/causes.ts';
+import { stoppedServices } from '../../rules/verify/service-stopped.ts';
+import { verifyFindings, verifyProbes } from '../../rules/verify/verify-rules.ts';
+import { ChannelOf } from '../../util/channel.ts';
+import { count } from '../../util/count.ts';
+import { readinessOf } from '../look/api-readiness.ts';
+import { LOOK_PATIENCE_MS, runsApiServer } from '../look/look-at-fleet.ts';
+import { observeFleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+import { observePodView } from '../look/observe-pod-view.ts';
+import { observeReach } from '../look/observe-reach.ts';
+import { withAdvice } from '../look/unseen-fact.ts';
+
+/** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
+const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
+
+/** A request for checks from pods. */
+interface PodsRequest extends Required<VerifyRequest> {
+  /** Nodes that cannot start containers. */
+  readonly unable: ReadonlySet<string>;
+  /** Versions of the API servers. Until an upgrade is complete, the cluster file has another one, whose images the nodes may lack. */
+  readonly versions: ReadonlyMap<LaneId, string>;
+}
+
+export interface VerifyRequest {
+  readonly cluster: Cluster;
+  /** Nodes that are not in it are checked only through the API. */
+  readonly fleet: Fleet;
+  readonly signal: AbortSignal;
+  /** Receives one line per activity. */
+  readonly onProgress?: (line: string) => void;
+}
+
+/**
+ * Compares the cluster with the cluster file: on every host, through the API of a healthy control plane, and from inside the cluster. Uses nothing that a
+ * planner made. Throws `cluster-unreachable` if no machine that answers is in a cluster. Throws `locked` while another run holds the control plane that is
+ * asked. Throws `interrupted` on abort.
+ */
+export async function verifyCluster({ cluster, fleet, signal, onProgress = () => undefined }: VerifyRequest): Promise<ReportJson> {
+  const expected = expectedOf(cluster);
+  onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
+  const targets = { endpointHost: expected.endpoint.host, apiPort: API_SERVER_PORT, controlPlanes: controlPlanesOf(expected) };
+  const probes = roles.flatMap((role) => verifyProbes({ role }));
+  const controlPlanes = controlPlaneLanes(expected.nodes);
+  const apiServers = new ChannelOf<LaneId>();
+  const unable = new Set<string>();
+  const versions = new Map<LaneId, string>();
+  const onHost = (lane: LaneId, fact: Fact<HostFacts>): void => {
+    if (fact.state === 'known' && stoppedServices(fact.value).some((name) => name !== 'the API proxy')) unable.add(lane);
+    if (!controlPlanes.includes(lane) || fact.state !== 'known' || !runsApiServer(fact.value)) return;
+    versions.set(lane, versionIn(fact.value));
+    apiServers.push(lane);
+  };
+  const request = { cluster, fleet, signal, onProgress, unable, versions };
+  const [snapshot, reach, first] = await Promise.all([
+    observeFleet(fleet, probes, { signal, controlPlanes, patienceMs: LOOK_PATIENCE_MS, onHost }).finally(() => apiServers.end()),
+    observeReach(fleet, targets, signal),
+    observeFromPods(request, expected, apiServers),
+  ]);
+  const podView = await fromTrusted(first, snapshot, { request, expected });
+  const seen = nodesSeen(expected, snapshot.hosts);
+  if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
+  const { findings, unknown: unseen } = verifyFindings({ expected, snapshot, reach, podView, now: new Date() });
+  const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
+  return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
+}
+
+/** Returns what the pods saw. If the control plane that was asked has another CA than most, asks another one. */
+async function fromTrusted(
+  { via, fact }: PodsSeen,
+  { hosts }: Snapshot,
+  { request, expected }: { readonly request: PodsRequest; readonly expected: ExpectedCluster },
+): Promise<Fact<PodViewFacts>> {
+  const { trusted, split } = compareAuthorities(hosts, controlPlaneLanes(expected.nodes));
+  if (split.length > 0) return unknown(splitWords(split));
+  if (via === undefined || trusted.includes(via)) return fact;
+  return (await observeFromPods(request, expected, trusted)).fact;
+}
+
+/** All machines that answered. Undefined if a control plane did not answer, because it may have a cluster. */
+function nodesSeen(expected: ExpectedCluster, hosts: Snapshot['hosts']): readonly HostFacts[] | undefined {
+  const factOf = (name: string): Fact<HostFacts> | undefined => hosts[laneId(name)];
+  if (expected.nodes.some(({ name, role }) => role === 'control-plane' && factOf(name)?.state !== 'known')) return undefined;
+  return expected.nodes.flatMap(({ name }) => {
+    const fact = factOf(name);
+    return fact?.state === 'known' ? [fact.value] : [];
+  });
+}
+
+const COMPONENTS = new Set(['kubelet', 'kube-apiserver', 'etcd']);
+
+/** A machine that never joined, or was reset, runs no component and has no etcd data. */
+function holdsMember({ hasEtcdData, processes }: HostFacts): boolean {
+  return hasEtcdData || processes.some(({ name }) => COMPONENTS.has(name));
+}
+
+function noCluster(reached: number): AppError {
+  return new AppError('cluster-unreachable', `there is no cluster to verify: ${count(reached, 'machine')} answered, and none runs a kubelet or has data of etcd`, {
+    hint: 'create the cluster with kubewright apply. If it already exists, check the machines with systemctl status kubelet',
+  });
+}
+
+/** The version in the manifest of the API server. Empty if it has none. */
+function versionIn({ files }: HostFacts): string {
+  const manifest = files[manifestPath('kube-apiserver')];
+  return imageVersion(imageIn(manifest?.type === 'file' ? (manifest.text ?? '') : ''));
+}
+
+interface PodsSeen {
+  /** The control plane that was asked. Undefined if none was ready. */
+  readonly via?: LaneId;
+  readonly fact: Fact<PodViewFacts>;
+}
+
+/** Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered. */
+async function observeFromPods(
+  { cluster, fleet, signal, onProgress, unable, versions }: PodsRequest,
+  { nodes, metricsServer }: ExpectedCluster,
+  apiServers: AsyncIterable<LaneId> | Iterable<LaneId>,
+): Promise<PodsSeen> {
+  const ask = { dnsDomain: cluster.wide.network.dnsDomain, nodesWithMetrics: metricsServer ? nodes.length : 0, patience: PATIENCE };
+  for await (const lane of apiServers) {
+    const host = fleet.get(lane);
+    if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;
+    const release = presumedRelease(versions.get(lane) ?? '') ?? presumedRelease(cluster.wide.kubernetesVersion);
+    if (release === undefined) return { via: lane, fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`) };
+    return { via: lane, fact: await observePodView(host, { ...ask, image: release.images.agnhost, unable: [...unable] }, signal, onProgress) };
+  }
+  return { fact: unknown('no reachable API server is ready') };
+}

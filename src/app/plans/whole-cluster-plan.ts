@@ -1,0 +1,92 @@
+import { AppError } from '../../errors/app-error.ts';
+import { API_CLIENTS_SCRIPT, parseApiClients } from '../../facts/api-clients.ts';
+import type { ApiClients } from '../../facts/api-clients.ts';
+import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Host } from '../../hosts/host.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { RotationObstacle } from '../../planners/rotate/rotation-obstacle.ts';
+import type { DeployPlan } from '../../planners/step-types.ts';
+import { count } from '../../util/count.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import { observeSettled } from '../look/observe-settled.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import { unseenLines } from '../look/unseen-fact.ts';
+import { runnableFor } from '../deploy/plan-cluster.ts';
+import { checkWellFormed, toJson } from './plan-json.ts';
+import { refuseDisputed } from '../refusals/refuse-disputed.ts';
+import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
+import type { RunnablePlan } from './runnable-plan.ts';
+
+const TIMEOUT_MS = 120_000;
+
+/** All nodes of a cluster whose API answers. */
+export interface WholeCluster {
+  readonly snapshot: Snapshot;
+  /** The control plane that answered about the cluster. */
+  readonly asked: Host | undefined;
+  readonly clients: ApiClients;
+  /** Runs a read-only script on that control plane. */
+  readonly ask: (script: string) => Promise<string>;
+}
+
+/** For messages. */
+interface Wish {
+  /** `replace the CAs`. */
+  readonly deed: string;
+  /** `the new CA`. */
+  readonly needed: string;
+}
+
+/**
+ * Looks at all nodes and at the programs that may use the API. Changes nothing. Throws `host-unreachable` if a node is unreachable, and `cluster-unreachable` if no API server
+ * answers.
+ */
+export async function lookAtWholeCluster(cluster: Cluster, probes: readonly ProbeRequest[], context: SettleContext, { deed, needed }: Wish): Promise<WholeCluster> {
+  const { fleet, onProgress, signal } = context;
+  onProgress(`looking at ${count(fleet.size, 'machine')}`);
+  const snapshot = await observeSettled(probes, { ...context, controlPlanes: controlPlaneLanes(cluster.nodes) });
+  refuseUnseenNodes(snapshot.hosts, needed);
+  refuseDisputed(cluster.nodes, snapshot);
+  if (snapshot.cluster.state !== 'known')
+    throw new AppError('cluster-unreachable', `no API server answers, so kubewright cannot ${deed}: ${snapshot.cluster.why}`, { retry: 'safe' });
+  const asked = fleet.get(snapshot.cluster.value.via);
+  const ask = async (script: string): Promise<string> => (asked === undefined ? '' : asked.read(script, { signal, timeoutMs: TIMEOUT_MS }));
+  return { snapshot, asked, clients: parseApiClients(await ask(API_CLIENTS_SCRIPT)), ask };
+}
+
+/** Returns the plan, ready to run. Throws `refused` if there is an obstacle, or if the cluster rejects pods that the plan needs. */
+export async function wholeClusterPlan(
+  { cluster }: LoadedCluster,
+  { snapshot, asked }: WholeCluster,
+  plan: DeployPlan,
+  { fleet, collect, signal }: SettleContext,
+): Promise<RunnablePlan> {
+  checkWellFormed(plan);
+  if (asked !== undefined && collect === true) await refuseRejectedPods(plan, asked, signal);
+  return {
+    ...runnableFor(cluster, snapshot),
+    // While the CAs are replaced, the files of control planes differ. All of them were checked.
+    controlPlanes: controlPlaneLanes(cluster.nodes).filter((lane) => snapshot.cluster.state === 'known' && lane in snapshot.cluster.value.nodes),
+    fleet,
+    plan,
+    json: toJson(cluster.wide.name, plan),
+    refused: [],
+    snapshot,
+    artifacts: new Map(),
+  };
+}
+
+export function refuseObstacle({ why, hint }: RotationObstacle): never {
+  throw new AppError('refused', `${why}; nothing was changed`, { hint });
+}
+
+function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): void {
+  const unseen = Object.entries(hosts).flatMap(([name, fact]) => (fact.state === 'known' ? [] : [{ name, fact }]));
+  if (unseen.length === 0) return;
+  throw new AppError('host-unreachable', `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`, {
+    details: unseenLines(unseen.map(({ fact }) => fact)),
+    hint: 'make these nodes reachable, or remove them from the cluster. Then run the command again',
+  });
+}

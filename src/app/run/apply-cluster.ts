@@ -1,0 +1,188 @@
+import { randomUUID } from 'node:crypto';
+import { exitCodes } from '../../errors/codes.ts';
+import type { Clock } from '../../engine/clock.ts';
+import type { RunEvent } from '../../engine/events.ts';
+import type { Ports } from '../../engine/ports.ts';
+import { runPlan } from '../../engine/run-plan.ts';
+import type { RunResult } from '../../engine/run-result.ts';
+import type { Action } from '../../actions/action.ts';
+import { cacheRoot } from '../../artifacts/cache.ts';
+import type { PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
+import { packedArtifacts } from '../../artifacts/packed-artifacts.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { LaneId } from '../../plan/plan.ts';
+import { laneId } from '../../plan/plan.ts';
+import { leftOutOf } from '../../planners/step-types.ts';
+import type { Gate } from '../../planners/step-types.ts';
+import { ClusterReader } from '../look/cluster-reader.ts';
+import type { FleetLock } from '../locks/fleet-lock.ts';
+import { lockFleet } from '../locks/fleet-lock.ts';
+import { explainFailures } from './explain-failure.ts';
+import { judgeGate } from '../gates/judge-gate.ts';
+import { openJournal } from './journal-file.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+import { pollClockOf } from './poll-clock.ts';
+import { countDependants } from '../../plan/weights.ts';
+import { slotsOf } from '../plans/plan-json.ts';
+import { journalDirectory, startJournal } from './run-journal.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import { runStepOn } from './run-step-on-host.ts';
+import { FileExchange } from '../sharing/file-exchange.ts';
+import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
+import { withPackedImages } from './with-packed-images.ts';
+
+/** Maximum number of hosts that work in parallel. More would not be faster over one uplink. */
+const LANES = 32;
+const GATE_EVERY_MS = 250;
+
+export interface ApplyContext {
+  readonly fleet: Fleet;
+  /** First request to stop: no new step starts. */
+  readonly signal: AbortSignal;
+  /** Second request: kubewright leaves, and running scripts finish on their hosts. */
+  readonly hardSignal?: AbortSignal;
+  readonly emit: (event: RunEvent) => void;
+  /** The command that the user ran, for the journal. */
+  readonly command?: string;
+  /** Receives warnings that do not end the run. */
+  readonly onWarning: (line: string) => void;
+  /** Receives one line for each wait before the run starts. */
+  readonly onProgress?: (line: string) => void;
+  /** Clock for every wait of the run. Default: the system clock. Simulations have their own. */
+  readonly clock?: Clock;
+  /** Opens the journal. Default: a file on the workstation. Simulations replace it. */
+  readonly openJournal?: typeof openJournal;
+  /** Compresses what nodes get. Default: in the workstation's cache. */
+  readonly packing?: PackedArtifacts;
+}
+
+export interface HostTraffic {
+  readonly host: string;
+  readonly roundTrips: number;
+  readonly bytesSent: number;
+  readonly bytesReceived: number;
+}
+
+export interface ApplyOutcome extends RunResult {
+  /** Exit code of the process. */
+  readonly exitCode: number;
+  /** Counted since the fleet was opened, so the first look is included. */
+  readonly traffic: readonly HostTraffic[];
+  readonly journal: string | undefined;
+}
+
+/** Runs a plan. Throws `locked` if another run holds the lock of a node. Errors of single steps are in the outcome. */
+export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Promise<ApplyOutcome> {
+  const planned = await withPackedImages(shown, packingOf(given, given.signal));
+  const context: ApplyContext = planned.fleet === undefined ? given : { ...given, fleet: planned.fleet };
+  const runId = randomUUID();
+  const journal = planned.plan.steps.length === 0 ? undefined : startJournal(journalDirectory(planned.journalName), runId, context.onWarning, context.openJournal ?? openJournal);
+  const emit = (raw: RunEvent): void => {
+    const event = raw.type === 'run.started' ? { ...raw, ...startOf(planned, context) } : raw;
+    journal?.append(event);
+    context.emit(event);
+  };
+  try {
+    const result = await runPlan(planned.plan, portsOf(planned, context, runId), {
+      signal: context.signal,
+      ...(context.hardSignal !== undefined && { hardSignal: context.hardSignal }),
+      emit,
+      limits: { lanes: LANES },
+      gateEveryMs: GATE_EVERY_MS,
+      deadlineMs: ({ deadlineMs }) => deadlineMs,
+      slotsOf,
+      ...(planned.given !== undefined && { given: planned.given }),
+      ...(context.clock !== undefined && { clock: context.clock }),
+    });
+    return { ...result, exitCode: exitCodeOf(result, planned), traffic: trafficOf(context.fleet), journal: journal?.path() };
+  } finally {
+    journal?.close();
+  }
+}
+
+const packingOf = ({ packing, onWarning, onProgress }: ApplyContext, signal: AbortSignal): PackedArtifacts =>
+  packing ?? packedArtifacts({ root: cacheRoot(), signal, onWarning, onProgress });
+
+/** What only the caller of the engine knows about the start of a run. */
+function startOf({ json }: RunnablePlan, { command }: ApplyContext): { readonly command?: string; readonly sendsBytes?: number; readonly sharesBytes?: number } {
+  const { sendsBytes, sharesBytes } = json ?? {};
+  return { ...(command !== undefined && { command }), ...(sendsBytes !== undefined && { sendsBytes }), ...(sharesBytes !== undefined && { sharesBytes }) };
+}
+
+function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): Ports<Action, Gate> {
+  const { fleet, clock, onProgress, onWarning, signal: softSignal, hardSignal = softSignal } = context;
+  const { controlPlanes, expected, snapshot } = planned;
+  const pollClock = clock && pollClockOf(clock);
+  const reader = new ClusterReader(fleet, controlPlanes, snapshot, pollClock);
+  const exchange = new FileExchange({
+    runId,
+    neighbours: new Map(expected?.nodes.map(({ name, address, zone }) => [laneId(name), { address, zone }])),
+    wanted: new Map([...wantedFiles(planned.plan)].map(([file, { lanes }]) => [file, lanes])),
+    packing: packingOf(context, hardSignal),
+    onWarning,
+  });
+  const dependants = countDependants(planned.plan.steps);
+  const upcoming = upcomingFiles(planned.plan);
+  let locked: FleetLock | undefined;
+  return {
+    pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { except: leftOutOf(pool), onWaiting }),
+    isInPool: (pool, lane) => controlPlanes.includes(lane) && lane !== leftOutOf(pool),
+    run: (lane, step, run) => {
+      const host = fleet.get(lane);
+      if (host === undefined) throw new AppError('internal', `${lane} is not in the fleet`);
+      return runStepOn(
+        lane,
+        step,
+        {
+          host,
+          texts: planned.plan.texts,
+          artifacts: planned.artifacts,
+          ownFiles: planned.ownFiles,
+          exchange,
+          priority: dependants.get(step.id) ?? 0,
+          upcoming: upcoming.get(step.id) ?? [],
+          cluster: expected?.name,
+        },
+        { ...run, fence: locked?.fenceOf(lane) ?? run.fence },
+      );
+    },
+    explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes }),
+    judge: (gate, signal) => judgeGate(gate, { fleet, expected, reader }, signal),
+    lock: async (lanes, signal) => {
+      const reachable = new Set(knownHosts(planned.snapshot).map(([lane]) => lane));
+      const wanted = new Set<LaneId>([...lanes, ...reader.controlPlanes].filter((lane) => reachable.has(lane)));
+      locked = await lockFleet(
+        {
+          fleet,
+          lanes: [...wanted],
+          runId,
+          seen: seenTokens(planned),
+          ...(onProgress !== undefined && { onWaiting: onProgress }),
+          ...(pollClock !== undefined && { clock: pollClock }),
+        },
+        signal,
+      );
+      return locked;
+    },
+  };
+}
+
+/** Token of the last lock on each host that reports one. */
+function seenTokens({ snapshot }: RunnablePlan): ReadonlyMap<LaneId, number> {
+  return new Map(knownHosts(snapshot).flatMap(([lane, { lock }]) => (lock === undefined ? [] : [[lane, lock.token] as const])));
+}
+
+/** If several exit codes apply, the first of these wins. */
+const PRECEDENCE = [exitCodes.locked, exitCodes.refused, exitCodes.unreachable, exitCodes.failedResumable];
+
+function exitCodeOf(result: RunResult, { refused }: RunnablePlan): number {
+  if (result.result === 'cancelled') return exitCodes.interrupted;
+  const failures = [...result.failed.map(({ error }) => error.exitCode), ...(result.error === undefined ? [] : [result.error.exitCode])];
+  const codes = new Set<number>([...failures, ...(refused.length === 0 ? [] : [exitCodes.unreachable])]);
+  return PRECEDENCE.find((code) => codes.has(code)) ?? (result.result === 'succeeded' ? exitCodes.ok : exitCodes.failedResumable);
+}
+
+export function trafficOf(fleet: Fleet): readonly HostTraffic[] {
+  return [...fleet].map(([lane, host]) => ({ host: lane, ...host.traffic() }));
+}

@@ -1,0 +1,121 @@
+import { buildRouteMap } from '@stricli/core';
+import { buildCommand } from '../help/build-command.ts';
+import type { CliContext } from '../context.ts';
+import { describeCommand } from '../help/describe.ts';
+import { commonFlags, fileAliases, fileFlag, sourceFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
+import { parseConsent } from '../flags/parse-consent.ts';
+import type { Placed } from '../flags/parse-placed.ts';
+import { parsePlaced } from '../flags/parse-placed.ts';
+import { proposeCheckCodes, proposeNodeNames } from '../completion/proposals.ts';
+import { sudoFlags } from '../flags/sudo-flags.ts';
+
+const applyFlags = {
+  ...fileFlag,
+  ...sourceFlag,
+  ...sudoFlags,
+  ...commonFlags,
+  allow: {
+    kind: 'parsed',
+    parse: parseConsent,
+    proposeCompletions: proposeCheckCodes,
+    optional: true,
+    variadic: ',',
+    placeholder: 'CODE[=NODE]',
+    brief: 'continue despite this warning, for all nodes or for one',
+  },
+  ...takeOverFlag,
+  ...verifyFlag,
+  yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
+} as const;
+
+const aliases = { ...fileAliases, y: 'yes' } as const;
+
+const LIKE_APPLY =
+  'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. If you decline, or if kubewright rejects the plan, the file stays as it is.';
+
+const add = buildCommand<AddFlags, Placed[]>({
+  loader: async () => (await import('./node.ts')).add,
+  parameters: {
+    flags: {
+      role: { kind: 'enum', values: ['control-plane', 'worker'], optional: true, brief: 'role of the new nodes; by default the role of the pool, or worker' },
+      pool: { kind: 'parsed', parse: String, optional: true, placeholder: 'POOL', brief: 'pool in the cluster file with their settings' },
+      label: { kind: 'parsed', parse: String, optional: true, variadic: true, placeholder: 'KEY=VALUE', brief: 'label of each new node' },
+      taint: { kind: 'parsed', parse: String, optional: true, variadic: true, placeholder: 'KEY=VALUE:EFFECT', brief: 'taint of each new node' },
+      ...applyFlags,
+    },
+    aliases,
+    positional: { kind: 'array', parameter: { parse: parsePlaced, placeholder: 'NAME=ADDRESS', brief: 'new node, with the address that other nodes use' }, minimum: 1 },
+  },
+  docs: describeCommand({
+    brief: 'add nodes to the cluster file and to the cluster',
+    text: `Adds nodes to the cluster file. ${LIKE_APPLY}`,
+    examples: [
+      'kubewright node add w-4=10.0.0.24',
+      'kubewright node add cp-4=10.0.0.14 cp-5=10.0.0.15 --role control-plane',
+      'kubewright node add w-5=10.0.0.25 --pool storage --label disk=fast --yes',
+    ],
+  }),
+});
+
+const remove = buildCommand<RemoveFlags, string[]>({
+  loader: async () => (await import('./node.ts')).remove,
+  parameters: {
+    flags: { dead: { kind: 'boolean', optional: true, withNegated: false, brief: 'remove the nodes without their machines, which will not come back' }, ...applyFlags },
+    aliases,
+    positional: { kind: 'array', parameter: { parse: String, proposeCompletions: proposeNodeNames, placeholder: 'NODE', brief: 'node in the cluster file' }, minimum: 1 },
+  },
+  docs: describeCommand({
+    brief: 'remove nodes from the cluster file and from the cluster',
+    text: `Removes nodes from the cluster file. ${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
+    examples: ['kubewright node remove w-3', 'kubewright node remove cp-1 w-2 --yes', 'kubewright node remove --dead cp-2', 'kubewright node remove w-3 -f prod.yaml'],
+  }),
+});
+
+const move = buildCommand<NodeFlags, Placed[]>({
+  loader: async () => (await import('./node.ts')).move,
+  parameters: {
+    flags: applyFlags,
+    aliases,
+    positional: { kind: 'array', parameter: { parse: parsePlaced, placeholder: 'NODE=ADDRESS', brief: 'node in the cluster file, with its new address' }, minimum: 1 },
+  },
+  docs: describeCommand({
+    brief: 'give nodes new addresses',
+    text: `Changes addresses in the cluster file. ${LIKE_APPLY} Each node leaves the cluster and joins again, one after another.`,
+    examples: ['kubewright node move w-3=10.0.1.23', 'kubewright node move cp-1=10.0.1.11 cp-2=10.0.1.12 cp-3=10.0.1.13'],
+  }),
+});
+
+const replace = buildCommand<ReplaceFlags, [string]>({
+  loader: async () => (await import('./node.ts')).replace,
+  parameters: {
+    flags: {
+      with: {
+        kind: 'parsed',
+        parse: parsePlaced,
+        optional: true,
+        placeholder: 'NAME=ADDRESS',
+        brief: 'new machine, with the old name or another one; by default the machine at the old address, which was installed again',
+      },
+      dead: { kind: 'boolean', optional: true, withNegated: false, brief: 'the old machine is unreachable and will not come back' },
+      ...applyFlags,
+    },
+    aliases,
+    positional: { kind: 'tuple', parameters: [{ parse: String, proposeCompletions: proposeNodeNames, placeholder: 'NODE', brief: 'node in the cluster file' }] },
+  },
+  docs: describeCommand({
+    brief: 'replace the machine of a node',
+    text: `Replaces the machine of a node. The new one gets all settings of the old one. ${LIKE_APPLY}`,
+    examples: ['kubewright node replace w-3', 'kubewright node replace w-3 --with w-3=10.0.0.33', 'kubewright node replace cp-2 --with cp-4=10.0.0.14 --dead'],
+  }),
+});
+
+/** Each command edits the list of nodes in the cluster file and applies the file. */
+export const nodeCommands = buildRouteMap<'add' | 'remove' | 'replace' | 'move', CliContext>({
+  routes: { add, remove, replace, move },
+  docs: describeCommand({
+    brief: 'add, remove, replace and move nodes',
+    text: 'Changes nodes in the cluster file and in the cluster with one command.',
+    examples: ['kubewright node add w-4=10.0.0.24', 'kubewright node remove w-3'],
+  }),
+});

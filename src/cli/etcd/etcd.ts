@@ -1,0 +1,12 @@
+import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import { carryOutCommand } from '../run/carry-out-command.ts';
+import type { CliContext } from '../context.ts';
+
+export async function defragEtcd(this: CliContext, flags: CarryOutFlags): Promise<void> {
+  await carryOutCommand(this, flags, {
+    command: 'etcd defrag',
+    goal: 'no etcd member has a database worth defragmenting, and etcd accepts changes',
+    next: ['kubewright status shows the size of each database'],
+    plan: async (loaded, context) => (await this.verbs.defragment()).planEtcdDefragmentation(loaded, context),
+  });
+}

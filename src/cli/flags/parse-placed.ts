@@ -1,0 +1,25 @@
+import { AppError } from '../../errors/app-error.ts';
+
+/** A node with the address of its machine, as `NAME=ADDRESS`. */
+export interface Placed {
+  readonly name: string;
+  readonly address: string;
+}
+
+/** Throws `usage`. */
+export function parsePlaced(input: string): Placed {
+  const [, name, address] = /^([^=]+)=([^=]+)$/.exec(input) ?? [];
+  if (name === undefined || address === undefined) throw new AppError('usage', 'write NAME=ADDRESS, such as w-4=10.0.0.24');
+  return { name, address };
+}
+
+/** A machine of the cluster file. If it has an address, it does not need to be in the file. */
+export interface NamedMachine {
+  readonly name: string;
+  readonly address?: string;
+}
+
+/** Throws `usage`. */
+export function parseNamed(input: string): NamedMachine {
+  return input.includes('=') ? parsePlaced(input) : { name: input };
+}

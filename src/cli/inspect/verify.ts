@@ -1,0 +1,29 @@
+import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
+import { exitCodes } from '../../errors/codes.ts';
+import { renderReport } from '../../render/findings.ts';
+import type { CliContext } from '../context.ts';
+import { exitWith } from '../context.ts';
+import { exitCodeOfFindings } from '../failures/exit-code.ts';
+import { answer, say } from '../terminal.ts';
+import type { CommonFlags, FileFlag } from '../flags/flags.ts';
+import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { withFleet } from '../run/with-fleet.ts';
+
+export interface VerifyFlags extends CommonFlags, FileFlag, SudoFlags {
+  readonly failOn: ReportSeverity;
+}
+
+export async function verify(this: CliContext, { file, failOn, ...sudo }: VerifyFlags): Promise<void> {
+  await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
+    const { verifyCluster } = await this.verbs.verify();
+    const onProgress = (line: string): void => say(this.terminal, line);
+    const report = await verifyCluster({ cluster: loaded.cluster, fleet, signal: this.interruption.signal, onProgress });
+    answer(this.terminal, report, renderReport);
+    exitWith(this, exitCodeOf(report, failOn));
+  });
+}
+
+/** Facts that a check could not see have precedence over findings. */
+function exitCodeOf(report: ReportJson, failOn: ReportSeverity): number {
+  return report.unknown.length > 0 ? exitCodes.unreachable : exitCodeOfFindings(report, failOn);
+}

@@ -1,0 +1,59 @@
+import { buildCommand } from '../help/build-command.ts';
+import { describeCommand } from '../help/describe.ts';
+import { commonFlags, fileAliases, fileFlag, takeOverFlag } from '../flags/flags.ts';
+import { parseConsent } from '../flags/parse-consent.ts';
+import type { ResetFlags } from './reset.ts';
+import { parseNamed } from '../flags/parse-placed.ts';
+import { proposeNodeNames } from '../completion/proposals.ts';
+import { sudoFlags } from '../flags/sudo-flags.ts';
+
+export const resetCommand = buildCommand<ResetFlags, []>({
+  loader: async () => (await import('./reset.ts')).reset,
+  parameters: {
+    flags: {
+      ...fileFlag,
+      ...sudoFlags,
+      ...commonFlags,
+      node: {
+        kind: 'parsed',
+        parse: parseNamed,
+        proposeCompletions: proposeNodeNames,
+        optional: true,
+        variadic: ',',
+        placeholder: 'NAME[=ADDRESS]',
+        brief: 'reset only this machine, which is no longer a node of the running cluster; add the address if the file does not have it',
+      },
+      dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show what would be removed and restored' },
+      allow: {
+        kind: 'parsed',
+        parse: parseConsent,
+        proposeCompletions: () => ['reset=', 'unreachable=', 'left-behind=', 'containers='],
+        optional: true,
+        variadic: ',',
+        placeholder: 'CODE=NAME',
+        brief:
+          'reset=CLUSTER, or with --node reset=NODE: reset it; unreachable=NODE: continue without this machine; left-behind=NODE: continue although this node is not in the file; containers=NODE: also end containers of other software there',
+      },
+      ...takeOverFlag,
+      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow reset=CLUSTER' },
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'remove the cluster and restore its machines',
+    text: [
+      'Shows what it would stop, remove and restore on each machine, and what stays. Then it asks. It knows the earlier state from a ledger on each machine.',
+      'Everything in the cluster is lost: objects, keys, and volumes on these machines. You can use the machines again at once.',
+      'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. kubewright does not reset machines without a ledger, and lists containers of other software. If something fails, run it again.',
+    ].join('\n'),
+    examples: [
+      'kubewright reset --dry-run',
+      'kubewright reset -f prod.yaml',
+      'kubewright reset -f prod.yaml --yes --allow reset=prod',
+      'kubewright reset --yes --allow reset=prod --allow unreachable=w-3',
+      'kubewright reset --yes --allow reset=prod --allow containers=w-1',
+      'kubewright reset --node w-3=10.0.0.23',
+      'kubewright reset --dry-run -o json',
+    ],
+  }),
+});

@@ -1,0 +1,50 @@
+import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { OpenFleet } from '../../app/look/open-fleet.ts';
+import type { FileEdit } from '../../app/files/file-edit.ts';
+import type { CliContext } from '../context.ts';
+import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { sudoPasswordFor } from './sudo-password.ts';
+import { say } from '../terminal.ts';
+
+export interface LoadedFleet {
+  readonly loaded: LoadedCluster;
+  readonly fleet: OpenFleet['fleet'];
+  readonly reach: OpenFleet['reach'];
+}
+
+/** The parts of a cluster file that a command needs, and how it uses them. */
+export interface FleetRequest {
+  readonly file: string | undefined;
+  /** True if the command changes no machine. A person then waits for the answer. */
+  readonly onlyLooks: boolean;
+  readonly sudo: SudoFlags;
+  /** Whether the secrets that the file refers to must exist. */
+  readonly secrets?: boolean;
+  /** Whether the command plans the state in the file. Only then are unwise settings reported. */
+  readonly judgesFile?: boolean;
+  /** Edits of the file. They are not written here. */
+  readonly edits?: readonly FileEdit[] | undefined;
+}
+
+/** Reads the cluster file, and keeps its machines reachable until `use` has ended. Opens no connection if the file has problems. */
+export async function withFleet(
+  context: CliContext,
+  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [] }: FleetRequest,
+  use: (loaded: LoadedFleet) => Promise<void>,
+): Promise<void> {
+  const { terminal, verbs, interruption } = context;
+  const { readClusterFile } = await verbs.clusterFile();
+  const loaded = await readClusterFile(file, interruption.signal, { secrets, isDialled: true, edits });
+  for (const warning of judgesFile ? loaded.warnings : []) say(terminal, warning);
+  const { cluster, unedited } = loaded;
+  const sudoPassword = await sudoPasswordFor(() => [...usersOf(cluster), ...(unedited === undefined ? [] : usersOf(unedited))], sudo, context);
+  const { openFleet } = await verbs.openFleet();
+  // The first request to stop must not close the connections to running steps.
+  await using open = openFleet(cluster, { signal: interruption.hardSignal, onlyLooks, sudoPassword, unedited });
+  await use({ loaded, fleet: open.fleet, reach: open.reach });
+}
+
+/** Login users on the machines of a cluster. */
+export function usersOf({ ssh, sshOf, nodes }: LoadedCluster['cluster']): readonly string[] {
+  return nodes.map(({ name }) => (sshOf.get(name) ?? ssh).user);
+}
