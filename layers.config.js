@@ -22,7 +22,7 @@ export const layers = {
   actions: ['facts', 'model', 'shell', 'plan'],
   // catalogue: supported distributions, and names of their packages.
   rules: ['facts', 'model', 'catalogue'],
-  // shell: paths on a host. Planners contain no shell scripts.
+  // shell: paths on a host, and quoting for the scripts that planners install as files.
   planners: ['parts', 'actions', 'facts', 'rules', 'plan', 'model', 'catalogue', 'shell'],
   engine: ['plan'],
   process: ['shell'],

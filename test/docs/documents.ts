@@ -67,22 +67,30 @@ export function linksOf({ path, text }: Page): readonly Link[] {
   });
 }
 
-/** Anchors of all headings of a page, as GitHub makes them. */
-export function anchorsOf({ text }: Page): ReadonlySet<string> {
-  const headings = text.replaceAll(FENCE, '').matchAll(/^#+ (?<heading>.+)$/gm);
-  return new Set(
-    [...headings].map(({ groups }) =>
-      (groups?.['heading'] ?? '')
-        .toLowerCase()
-        .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-        .replaceAll(' ', '-'),
-    ),
-  );
+/** The anchor of a heading, as GitHub makes it. */
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
 }
 
-/** Blocks of this language below a heading, up to the next one. */
-export function blocksUnder(path: string, heading: string, language: string): readonly string[] {
-  const [, section = ''] = readRepository(path).split(`\n${heading}\n`);
-  const [own = ''] = section.split(/\n#{2,} /);
-  return [...own.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
+/** Comments in code blocks look like headings. This keeps the positions in the text. */
+function headingsOf(text: string): readonly RegExpExecArray[] {
+  return [...text.replaceAll(FENCE, (block) => ' '.repeat(block.length)).matchAll(/^#+ (.+)$/gm)];
+}
+
+export function anchorsOf({ text }: Page): ReadonlySet<string> {
+  return new Set(headingsOf(text).map(([, heading = '']) => anchorOf(heading)));
+}
+
+/** Blocks of this language in a section such as `docs/apply.md#check-the-machines`, up to the next heading. */
+export function blocksUnder(section: string, language: string): readonly string[] {
+  const [path = '', anchor] = section.split('#');
+  const text = readRepository(path);
+  const headings = headingsOf(text);
+  const own = headings.findIndex(([, heading = '']) => anchorOf(heading) === anchor);
+  if (own === -1) throw new Error(`there is no section ${section}`);
+  const blocks = [...text.slice(headings[own]?.index, headings[own + 1]?.index).matchAll(FENCE)];
+  return blocks.flatMap(({ groups }) => (groups?.['language'] === language ? [groups['body'] ?? ''] : []));
 }

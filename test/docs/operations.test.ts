@@ -51,10 +51,11 @@ async function run(world: SimWorld, line: string) {
 }
 
 const situations: Readonly<Record<string, Situation>> = {
-  '## Add a node': { happens: ({ machines }) => machines.set(laneId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
-  '## Remove a node': { file: FILE.replace(/.*w-2.*\n/, '') },
-  '## Remove a dead node': { happens: (world) => world.machine('w-2').cut() },
-  '### Free a machine that is back': {
+  'add-node.md#add-a-node': { happens: ({ machines }) => machines.set(laneId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
+  'remove-node.md#remove-a-node': {},
+  'remove-node.md#remove-it-in-the-cluster-file': { file: FILE.replace(/.*w-2.*\n/, '') },
+  'remove-dead-node.md#remove-a-dead-node': { happens: (world) => world.machine('w-2').cut() },
+  'remove-dead-node.md#free-a-machine-that-is-back': {
     happens: async (world) => {
       world.machine('cp-2').cut();
       settleWorld(world);
@@ -62,12 +63,12 @@ const situations: Readonly<Record<string, Situation>> = {
       world.machine('cp-2').boot();
     },
   },
-  '## Change the address, role or name of a node': {
+  'move-node.md#change-the-address-role-or-name-of-a-node': {
     file: FILE.replace('10.0.0.11', '10.0.0.81'),
     happens: (world) => world.machine('cp-1').setAddresses('10.0.0.11', '10.0.0.81'),
   },
-  '### Move a node with one command': { happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91') },
-  '### Change a role or a name': {
+  'move-node.md#move-a-node-with-one-command': { happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91') },
+  'move-node.md#change-a-role-or-a-name': {
     file: FILE.replace('10.0.0.21, role: worker', '10.0.0.21, role: control-plane').replace('w-2', 'db-1'),
     // The simulation finds the machine of a node by its name.
     happens: (world) => {
@@ -75,29 +76,29 @@ const situations: Readonly<Record<string, Situation>> = {
       world.machines.delete(laneId('w-2'));
     },
   },
-  '### Put another machine in its place': { happens: ({ machines }) => machines.set(laneId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
-  '## Reinstall or replace a machine': { happens: (world) => world.machine('w-1').reinstall() },
-  '## Work with a control plane that is down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
-  '## Change settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
-  '## Find and undo manual changes': { happens: (world) => world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`) },
-  '## Upgrade the cluster': { file: FILE.replace('1.36.3', '1.37.2') },
+  'replace-node.md#put-another-machine-in-its-place': { happens: ({ machines }) => machines.set(laneId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
+  'replace-node.md#reinstall-or-replace-a-machine': { happens: (world) => world.machine('w-1').reinstall() },
+  'control-plane-down.md#work-with-a-control-plane-that-is-down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
+  'settings.md#change-settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
+  'repair.md#find-and-undo-manual-changes': { happens: (world) => world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`) },
+  'upgrade.md#upgrade-the-cluster': { file: FILE.replace('1.36.3', '1.37.2') },
 };
 
-const blocksOf = (heading: string, language: string): readonly string[] => blocksUnder('docs/operations.md', heading, language);
+const blocksOf = (section: string, language: string): readonly string[] => blocksUnder(`docs/${section}`, language);
 
-it.each(Object.entries(situations))('%s: the commands work, and print what the page shows', async (heading, { file = FILE, happens, exitCodes = [] }) => {
+it.each(Object.entries(situations))('%s: the commands work, and print what the page shows', async (section, { file = FILE, happens, exitCodes = [] }) => {
   const world = copyWorld(deployed, loaded.cluster);
   writeFileSync(path, file);
   await happens?.(world);
   settleWorld(world);
   let all = '';
-  const commands = blocksOf(heading, 'sh').flatMap((block) => block.trim().split('\n'));
+  const commands = blocksOf(section, 'sh').flatMap((block) => block.trim().split('\n'));
   for (const [index, line] of commands.entries()) {
     const { exitCode, printed } = await run(world, line);
     expect(exitCode, `${line}\n${printed}`).toBe(exitCodes[index] ?? 0);
     all += printed;
   }
-  const shown = blocksOf(heading, 'text').flatMap((block) => block.split('...\n'));
+  const shown = blocksOf(section, 'text').flatMap((block) => block.split('...\n'));
   expect(shown).not.toEqual([]);
   for (const part of shown) expect(all).toContain(part);
   expect((await run(world, 'kubewright plan')).printed).toContain('nothing to do');
@@ -106,7 +107,7 @@ it.each(Object.entries(situations))('%s: the commands work, and print what the p
 it('rejects --dead for a node whose machine answers under a new name', async () => {
   const world = copyWorld(deployed, loaded.cluster);
   writeFileSync(path, FILE);
-  await situations['### Change a role or a name']?.happens?.(world);
+  await situations['move-node.md#change-a-role-or-a-name']?.happens?.(world);
   const { exitCode, printed } = await run(world, 'kubewright node replace w-2 --with db-1=10.0.0.22 --dead');
   expect(printed).toContain('its machine answers, although --dead names it');
   expect(exitCode).toBe(5);

@@ -9,7 +9,7 @@ import { renderSummary } from '../../src/render/summary.ts';
 import { loadCluster } from '../../src/spec/load-cluster.ts';
 import { blocksUnder } from './documents.ts';
 
-const [file = ''] = blocksUnder('README.md', '## Use your own machines', 'yaml');
+const [file = ''] = blocksUnder('README.md#use-your-own-machines', 'yaml');
 const loaded = loadCluster(file, 'cluster.yaml', { minors, home: '/home/user' });
 if (!loaded.ok) throw new Error(`the cluster file in the README has problems: ${JSON.stringify(loaded.problems)}`);
 const { cluster } = loaded;
@@ -20,7 +20,7 @@ const printed = `${renderSummary(json, { paint: paintFor(false), members: [] })}
 /** Lines that depend on the size of the files, or come from the command itself. */
 const FROM_ELSEWHERE = /^(cluster docs: |details: |next: |$)/;
 
-test.each(blocksUnder('docs/operations.md', '## See what would change', 'text'))('a plan for the cluster file in the README prints what the page shows: %#', (block) => {
+test.each(blocksUnder('docs/apply.md#see-what-would-change', 'text'))('a plan for the cluster file in the README prints what the page shows: %#', (block) => {
   const shown = block.split('\n').filter((line) => line !== '...' && !FROM_ELSEWHERE.test(line));
   expect(shown.length).toBeGreaterThan(4);
   for (const line of shown) expect(printed).toContain(line.replace(/\.\.\.$/, ''));
