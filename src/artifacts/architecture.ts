@@ -1,14 +1,17 @@
+import type { Architecture } from '../catalogue/architectures.ts';
+import { architectureNamed } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 
-/** Processor architectures. Go, OCI and Debian use the same names for these two. */
-export type Architecture = 'amd64' | 'arm64';
+export type { Architecture };
 
-const byNodeName: Readonly<Record<string, Architecture>> = { x64: 'amd64', arm64: 'arm64' };
-
-/** The architecture of this machine. Artifacts are made for it, because its C compiler makes parts of them. */
+/** The architecture of the workstation, which lab machines share. */
 export function hostArchitecture(): Architecture {
-  const found = byNodeName[process.arch];
-  if (!found)
-    throw new AppError('artifact-failed', `kubewright cannot build artifacts on processor architecture ${process.arch}`, { hint: 'run kubewright on an amd64 or arm64 machine' });
-  return found;
+  const found = architectureNamed(process.arch);
+  if (found !== undefined) return found;
+  throw new AppError('artifact-failed', `kubewright has no programs for the processor architecture ${process.arch}`, { hint: 'use an amd64 or arm64 machine for this command' });
+}
+
+/** The architecture for commands that look at no node and name none. The processor of a Mac says nothing about its user's servers. */
+export function usualArchitecture(): Architecture {
+  return (process.platform === 'linux' ? architectureNamed(process.arch) : undefined) ?? 'amd64';
 }

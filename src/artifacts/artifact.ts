@@ -105,6 +105,9 @@ export const uploadArtifacts: readonly ArtifactName[] = ['age'];
 /** Artifacts that not every cluster uses. Bundles and locks of earlier versions do not have them. */
 export const optionalArtifacts: readonly ArtifactName[] = [...policyArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts];
 
+/** An architecture that only workers have does not need these. */
+export const onlyForControlPlanes: readonly ArtifactName[] = [...controlPlaneArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts];
+
 /** Everything that the machines of any cluster can get. */
 export const anyClusterArtifacts: readonly ArtifactName[] = [...clusterArtifacts, ...optionalArtifacts];
 

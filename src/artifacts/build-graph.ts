@@ -2,7 +2,7 @@ import type { Release } from '../catalogue/release.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Architecture } from './architecture.ts';
-import { hostArchitecture } from './architecture.ts';
+import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { artifactVersion } from './artifact.ts';
 import type { BuildUnit } from './build-unit.ts';
@@ -28,8 +28,12 @@ export function recipeOf({ entryId }: BuildGraph, name: ArtifactName): string {
 }
 
 /** The graph of a release in the cache at `root`. */
-export function buildGraph(release: Release, root: string = cacheRoot(), units: readonly BuildUnit[] = buildUnits(release)): BuildGraph {
-  const architecture = hostArchitecture();
+export function buildGraph(
+  release: Release,
+  root: string = cacheRoot(),
+  units: readonly BuildUnit[] = buildUnits(release),
+  architecture: Architecture = usualArchitecture(),
+): BuildGraph {
   const byOutput = new Map(units.flatMap((unit) => unit.outputs.map((name) => [name, unit] as const)));
   const ids = new Map<ArtifactName, string>();
   const unitOf = (name: ArtifactName): BuildUnit => {

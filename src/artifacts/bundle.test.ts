@@ -12,7 +12,7 @@ import { writeBundle } from './write-bundle.ts';
 const never = new AbortController().signal;
 const names: readonly ArtifactName[] = ['kubeadm', 'cni-bridge', 'images-node'];
 const image = { name: 'registry.k8s.io/pause:3.10.2', digest: `sha256:${sha256('pause')}` };
-const use = { kubernetes: '1.36.3', architecture: 'amd64', names };
+const use = { kubernetes: '1.36.3', names };
 let root = '';
 let directory = '';
 let artifacts: readonly Artifact[] = [];
@@ -147,7 +147,6 @@ describe('a bundle that is not right is refused by name', () => {
 
   it.each([
     ['for another Kubernetes', { ...use, kubernetes: '1.37.2' }, 'is for Kubernetes 1.36.3'],
-    ['for another processor', { ...use, architecture: 'arm64' }, 'is for amd64, but your workstation is arm64'],
     ['without what is needed', { ...use, names: [...names, 'kubelet' as const] }, 'lacks kubelet'],
   ])('%s', async (_what, wanted, message) => {
     const index = await readIndex(directory);

@@ -1,5 +1,6 @@
 import type { Release } from '../catalogue/release.ts';
-import { hostArchitecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
+import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { anyClusterArtifacts } from './artifact.ts';
 import type { BuildGraph } from './build-graph.ts';
@@ -19,6 +20,8 @@ export const makerNames: readonly MakerName[] = ['go', 'upstream'];
 export interface MakerOptions {
   /** Default: `cacheRoot()`. */
   readonly root?: string | undefined;
+  /** Default: `usualArchitecture()`. */
+  readonly architecture?: Architecture | undefined;
   /** Default: `sitesHere()`. */
   readonly sites?: UpstreamSites;
   /** Default: `trustHere()`. */
@@ -26,9 +29,9 @@ export interface MakerOptions {
 }
 
 /** How the source makes the artifacts of a release. Get `release` from `releaseFrom` first. */
-export function makerGraph(maker: MakerName, release: Release, { root, sites = sitesHere(), trust }: MakerOptions = {}): BuildGraph {
-  if (maker === 'go') return buildGraph(release, root, buildUnits(release));
-  return buildGraph(release, root, [...upstreamUnits(release, hostArchitecture(), { sites, trust: trust ?? trustHere(sites, root) }), hostPackagesUnit]);
+export function makerGraph(maker: MakerName, release: Release, { root, architecture = usualArchitecture(), sites = sitesHere(), trust }: MakerOptions = {}): BuildGraph {
+  if (maker === 'go') return buildGraph(release, root, buildUnits(release), architecture);
+  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root) }), hostPackagesUnit], architecture);
 }
 
 /** All artifacts that a source may have to provide for clusters. */

@@ -1,8 +1,8 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { architectures } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
-import { hostArchitecture } from './architecture.ts';
 import { BIN, entryPath } from './cache.ts';
 import { discard } from './discard.ts';
 import { lockState } from './entry-lock.ts';
@@ -18,13 +18,12 @@ export interface UnusedEntry {
 /** Unit of `st_blocks` on every filesystem. */
 const BLOCK_BYTES = 512;
 
-/** Pattern for the ids of entries for this architecture. */
-const ownId = (): RegExp => new RegExp(`^(?:lab-rootfs-[a-z]+|[a-z0-9][A-Za-z0-9._+-]*-linux-${hostArchitecture()})-[0-9a-f]{12}$`);
+/** Pattern for the ids of the entries that this version makes. */
+const OWN_ID = new RegExp(`^(?:lab-rootfs-[a-z]+|[a-z0-9][A-Za-z0-9._+-]*-linux-(?:${architectures.join('|')}))-[0-9a-f]{12}$`);
 
-/** Entries in the cache at `root` that are for this architecture and not in `keep`, sorted by id. All other files there must stay. */
+/** Entries in the cache at `root` that kubewright made and that are not in `keep`, sorted by id. All other files there must stay. */
 export async function unusedEntries(root: string, keep: ReadonlySet<string>): Promise<readonly UnusedEntry[]> {
-  const own = ownId();
-  const ids = (await namesIn(join(root, 'entries'))).filter((id) => own.test(id) && !keep.has(id)).sort();
+  const ids = (await namesIn(join(root, 'entries'))).filter((id) => OWN_ID.test(id) && !keep.has(id)).sort();
   return Promise.all(ids.map((id) => unusedEntry(id, entryPath(root, id))));
 }
 

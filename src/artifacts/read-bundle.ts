@@ -13,19 +13,14 @@ import type { Unpacking } from './unpack-bundled.ts';
 /** The cluster that a bundle must fit. */
 export interface BundleUse {
   readonly kubernetes: string;
-  readonly architecture: string;
   readonly names: readonly ArtifactName[];
 }
 
-/** Throws `bundle-unfit` if the bundle is for another release or architecture, or lacks artifacts. Does not read its files. */
-export function checkIndex(directory: string, { kubernetes, architecture, artifacts }: BundleIndex, use: BundleUse): void {
+/** Throws `bundle-unfit` if the bundle is for another release, or lacks artifacts. Does not read its files. */
+export function checkIndex(directory: string, { kubernetes, artifacts }: BundleIndex, use: BundleUse): void {
   const make = `make one with: kubewright artifacts bundle --kubernetes ${use.kubernetes} -o DIR`;
   if (kubernetes !== use.kubernetes)
     throw new AppError('bundle-unfit', `the bundle in ${directory} is for Kubernetes ${kubernetes}, but the cluster file has ${use.kubernetes}`, { hint: make });
-  if (architecture !== use.architecture)
-    throw new AppError('bundle-unfit', `the bundle in ${directory} is for ${architecture}, but your workstation is ${use.architecture}`, {
-      hint: `${make}, on a workstation with this architecture`,
-    });
   const missing = use.names.filter((name) => !artifacts.some((artifact) => artifact.name === name));
   if (missing.length > 0)
     throw new AppError('bundle-unfit', `the bundle in ${directory} lacks ${missing.join(', ')}`, {

@@ -8,6 +8,8 @@ const artifact = z.strictObject({
   recipe: z.string().optional().describe('digest of all its inputs, if your workstation built or downloaded it'),
 });
 
+const part = z.strictObject({ architecture: z.string(), artifacts: z.array(artifact).readonly() });
+
 /** Tags as in image names, such as `3.6.8-0` for etcd. */
 const kubeadm = z.strictObject({ etcd: z.string(), coredns: z.string(), pause: z.string() }).describe('tags of the images that kubeadm of this release names');
 
@@ -19,6 +21,7 @@ export const artifactLockSchema = z.strictObject({
   source: z.enum(['go', 'upstream']),
   kubeadm: kubeadm.optional().describe('absent if kubewright knows the release without asking its kubeadm'),
   artifacts: z.array(artifact).readonly(),
+  otherArchitectures: z.array(part).readonly().optional().describe('absent if all nodes have the same architecture'),
 });
 
 export type ArtifactLockJson = z.infer<typeof artifactLockSchema>;

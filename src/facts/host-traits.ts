@@ -23,3 +23,10 @@ export function traitsKey(sysctlNames: readonly string[]): FactKey<View, HostTra
     show: ({ platform: { osId, osVersion, container, cgroup, isSwapOn } }) => `${osId} ${osVersion}, container ${container}, cgroup ${cgroup}, swap ${isSwapOn ? 'on' : 'off'}`,
   };
 }
+
+/** The answer of `uname -m`. */
+export const architectureKey: FactKey<View, string> = {
+  key: 'the processor architecture',
+  pick: ({ host }) => (host.state === 'known' ? known(host.value.platform.architecture) : host),
+  show: (architecture) => architecture,
+};

@@ -13,6 +13,7 @@ export interface ArtifactRef {
   readonly published?: { readonly url: string; readonly member?: string; readonly archiveSha256?: string };
 }
 
+/** The artifacts for one architecture, by name. */
 export type ArtifactRefs = ReadonlyMap<string, ArtifactRef>;
 
 /** Throws a plain error if the artifact is missing. The caller knows before planning which artifacts a plan needs. */

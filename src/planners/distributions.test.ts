@@ -9,7 +9,7 @@ import { KUBELET_PATCH } from './files/patches.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from './step-types.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
-import { bareMachines, inputFor } from './testing/deploy-input.ts';
+import { bareMachines, inputFor, inventedArtifacts } from './testing/deploy-input.ts';
 import { foldPlan, settle } from './testing/fold-plan.ts';
 import { withHost } from './testing/living.ts';
 import { nodeBytes, sharedBytes } from './testing/plan-bytes.ts';
@@ -85,7 +85,7 @@ describe('a cluster of several distributions', () => {
   it("takes packages from the bundle's archive on machines of its release alone", () => {
     const archive = { name: 'host-packages', fileName: 'host-packages.tar', version: '12', sha256: sha256('archive'), sizeBytes: 7, images: [] };
     const input = inputFor(cluster, machinesOf({ 'cp-2': 'Ubuntu 24.04', 'cp-3': 'Debian 13', 'w-1': 'Rocky Linux 9' }));
-    const bundled = planDeploy({ ...input, artifacts: new Map([...input.artifacts, [archive.name, archive]]) });
+    const bundled = planDeploy({ ...input, artifacts: new Map([['amd64', new Map([...inventedArtifacts, [archive.name, archive]])]]) });
     expect(everyone.map((node) => packagesOn(bundled.plan, node).map(({ from }) => from?.artifact))).toEqual([['host-packages'], [undefined], [undefined], [undefined]]);
   });
 });

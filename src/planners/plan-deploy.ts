@@ -1,3 +1,4 @@
+import type { ByArchitecture } from '../catalogue/architectures.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
 import { bareSnapshot } from '../facts/bare-host.ts';
@@ -68,7 +69,8 @@ export interface DeployInput {
   /** Digest of the desired cluster. */
   readonly desired: string;
   readonly snapshot: Snapshot;
-  readonly artifacts: ArtifactRefs;
+  /** For the architecture of each observed node. */
+  readonly artifacts: ByArchitecture<ArtifactRefs>;
   readonly release: Release;
   /** Default: no file with a secret counts as up to date. */
   readonly isContent?: IsContent;

@@ -26,7 +26,7 @@ import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from './files/shutdown.
 import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls } from './files/system.ts';
 import { registryActions } from './registry-actions.ts';
 import type { Scene } from './scene.ts';
-import { joinStateOf, laneOfNode, peerURLOf, traitsOf } from './scene.ts';
+import { artifactsOf, joinStateOf, laneOfNode, peerURLOf, traitsOf } from './scene.ts';
 import { snapshotActions } from './snapshot-actions.ts';
 import type { Draft } from './step-types.ts';
 import { needsEtcdBridge } from './upgrade/needs-etcd-bridge.ts';
@@ -141,7 +141,7 @@ function prepareActions(scene: Scene, context: NodeContext, machine: Machine): r
   const isRuntimeKept = keepsRuntime(scene, context);
   return [
     ...leftoverActions(scene, context),
-    packagesGoal(scene, machine),
+    packagesGoal(scene, context, machine),
     file(recorderFile),
     ...kernelFiles(traits).map(file),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
@@ -187,9 +187,9 @@ function leftoverActions(scene: Scene, context: NodeContext): readonly Planned<A
 }
 
 /** Uses the archive if there is one for the machine's release, and otherwise the mirror that the machine has configured. */
-function packagesGoal({ artifacts }: Scene, { traits: { platform }, family }: Machine): Planned<Action> {
+function packagesGoal(scene: Scene, context: NodeContext, { traits: { platform }, family }: Machine): Planned<Action> {
   const isArchived = platform.osId === hostPackagesOf.osId && platform.osVersion === hostPackagesOf.osVersion;
-  const archive = isArchived ? artifacts.get('host-packages') : undefined;
+  const archive = isArchived ? artifactsOf(scene, context).get('host-packages') : undefined;
   const keepOff = [{ package: 'haproxy', unit: 'haproxy.service' }];
   return goal({ kind: 'packages', manager: family.packageManager, names: family.hostPackages, keepOff, ...(archive && { from: blobOf(archive) }) });
 }
@@ -270,8 +270,9 @@ export function kubeletPrograms(scene: Scene, context: NodeContext): readonly Pl
   return KUBELET_PROGRAMS.map(installer(scene, context, '/usr/local/bin'));
 }
 
-function installer({ artifacts }: Scene, context: NodeContext, directory: string): (name: string) => Planned<Action> {
-  const refs = [...PROGRAMS, ...CONTROL_PLANE_PROGRAMS, ...CNI_PLUGINS].map((name) => artifactRef(artifacts, name));
+function installer(scene: Scene, context: NodeContext, directory: string): (name: string) => Planned<Action> {
+  const artifacts = artifactsOf(scene, context);
+  const refs = [...PROGRAMS, ...CONTROL_PLANE_PROGRAMS, ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
   return (name) => {
     const ref = artifactRef(artifacts, name);
     const fetch = context.wide.pull && fetchOf(ref, refs, context);
@@ -279,7 +280,8 @@ function installer({ artifacts }: Scene, context: NodeContext, directory: string
   };
 }
 
-function imageActions({ artifacts, wide, defaults, board, release }: Scene, context: NodeContext): readonly Planned<Action>[] {
+function imageActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+  const { wide, defaults, board, release } = scene;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),
     'images-node',
@@ -287,7 +289,7 @@ function imageActions({ artifacts, wide, defaults, board, release }: Scene, cont
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
   ];
   return archives.map((archive) => {
-    const ref = artifactRef(artifacts, archive);
+    const ref = artifactRef(artifactsOf(scene, context), archive);
     return goal({ kind: 'images', archive, blob: blobOf(ref), images: ref.images, ...(wide.pull !== undefined && { isPulled: true as const }) });
   });
 }

@@ -1,7 +1,9 @@
 import type { JoinState } from '../facts/join-state.ts';
 import { joinState } from '../facts/join-state.ts';
 import type { HostTraits } from '../facts/host-traits.ts';
-import { traitsKey } from '../facts/host-traits.ts';
+import { architectureKey, traitsKey } from '../facts/host-traits.ts';
+import type { ByArchitecture } from '../catalogue/architectures.ts';
+import { architectureNamed } from '../catalogue/architectures.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { ClusterWide, NodeContext } from '../model/cluster.ts';
 import type { DefaultsVersion } from '../model/defaults-version.ts';
@@ -18,7 +20,8 @@ import { sysctlNames } from './files/system.ts';
 export interface Scene {
   readonly wide: ClusterWide;
   readonly board: DraftBoard;
-  readonly artifacts: ArtifactRefs;
+  /** Read them with `artifactsOf`. */
+  readonly artifacts: ByArchitecture<ArtifactRefs>;
   readonly release: Release;
   /** The cluster's CA, as read from a control plane. Undefined if there is no cluster yet: a slot gets the CA after init. */
   readonly ca: Reported<'certificates'> | undefined;
@@ -39,6 +42,14 @@ const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 /** Properties of the node's host. Undefined if it was not observed. */
 export function traitsOf(scene: Scene, context: NodeContext): HostTraits | undefined {
   return scene.board.read(laneOfNode(context), traitsKey(ASKED_SYSCTLS));
+}
+
+/** The artifacts for the node's processor. A node that was not observed gets no steps, so those of any control plane describe its drafts. */
+export function artifactsOf({ artifacts, board }: Scene, context: NodeContext): ArtifactRefs {
+  const [first = new Map()] = artifacts.values();
+  if (artifacts.size === 1) return first;
+  const own = architectureNamed(board.read(laneOfNode(context), architectureKey) ?? '');
+  return (own && artifacts.get(own)) ?? first;
 }
 
 /** Whether the node has joined, after the steps planned so far. */

@@ -8,7 +8,7 @@ import { fileOfNode } from './file-of-node.ts';
 import { ETCD_SNAPSHOTS_INPUTS, ETCD_SNAPSHOTS_UNIT, etcdSnapshotFiles } from './files/etcd-snapshots.ts';
 import { SNAPSHOT_UPLOADS_INPUTS, SNAPSHOT_UPLOADS_UNIT, snapshotUploadFiles, uploadLogin } from './files/snapshot-uploads.ts';
 import type { Scene } from './scene.ts';
-import { laneOfNode } from './scene.ts';
+import { artifactsOf, laneOfNode } from './scene.ts';
 import { secretFile } from './secret-file.ts';
 import { goal } from './step-types.ts';
 
@@ -31,7 +31,7 @@ function uploadActions(scene: Scene, context: NodeContext): readonly Planned<Act
       goal({ kind: 'unit-absent', unit: SNAPSHOT_UPLOADS_UNIT, files: [...SNAPSHOT_UPLOADS_INPUTS, AGE] }),
       goal({ kind: 'absent', path: UPLOAD_LOGIN, because: 'the cluster file asks for no uploads', secret: true }),
     ];
-  const age = artifactRef(scene.artifacts, 'age');
+  const age = artifactRef(artifactsOf(scene, context), 'age');
   const fetch = context.wide.pull && fetchOf(age, [age], context);
   return [
     goal({ kind: 'program', path: AGE, version: age.version, blob: blobOf(age), ...(fetch !== undefined && { fetch }) }),

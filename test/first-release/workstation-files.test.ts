@@ -49,7 +49,7 @@ describe('files that kubewright 0.1.0 wrote on a workstation', () => {
 
   it('the bundle has everything for a cluster without network policies', async () => {
     const index = await readIndex(recorded('bundle'));
-    expect(() => checkIndex('bundle', index, { kubernetes: '1.36.3', architecture: 'amd64', names: clusterArtifacts })).not.toThrow();
+    expect(() => checkIndex('bundle', index, { kubernetes: '1.36.3', names: clusterArtifacts })).not.toThrow();
     expect(index.artifacts.flatMap(({ images = [] }) => images.map(({ name }) => name))).toContainEqual(expect.stringMatching(/\/kube-apiserver:v1\.36\.3$/));
     const source = { words: 'the bundle', names: index.artifacts.map(({ name }) => name) };
     expect(neededArtifacts(source, { policies: false, etcdBridge: false, uploads: false })).toEqual(source.names);

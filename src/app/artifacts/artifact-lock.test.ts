@@ -28,7 +28,9 @@ const source = (artifacts: ReadonlyMap<Artifact['name'], Artifact>, change: Part
   ...sourceAtHand(release('1.36.3'), artifacts),
   ...change,
 });
-const lock = lockOf(source(first), first);
+const forAmd64 = <T>(value: T) => new Map([['amd64', value] as const]);
+const all = forAmd64(clusterArtifacts);
+const lock = lockOf(source(first), forAmd64(first));
 
 describe('the lock file', () => {
   it('lies beside its cluster file, and is read as it was written', async () => {
@@ -58,16 +60,16 @@ it('has the answer of kubeadm only for a release that the catalogue does not hav
   const tags = { etcd: '3.6.9-0', coredns: 'v1.14.3', pause: '3.10.2' };
   const later = { ...presumedRelease('1.36.77')!, tags };
   expect(lock).not.toHaveProperty('kubeadm');
-  expect(artifactLockSchema.parse(lockOf(source(first, { release: later }), first))).toMatchObject({ kubernetes: '1.36.77', kubeadm: tags });
+  expect(artifactLockSchema.parse(lockOf(source(first, { release: later }), forAmd64(first)))).toMatchObject({ kubernetes: '1.36.77', kubeadm: tags });
 });
 
 describe('a source under a lock', () => {
   const refuse = refuseDifferences({ path: 'prod.lock', lock }, 'prod.yaml');
 
-  it('gives what the lock names', async () => expect(await underLock(source(first), lock, refuse).obtain()).toBe(first));
+  it('gives what the lock names', async () => expect(await underLock(source(first), lock, refuse).obtain(all)).toEqual(forAmd64(first)));
 
   it('refuses other bytes for a run that changes machines, with what differs and both ways out', async () => {
-    await expect(underLock(source(others), lock, refuse).obtain()).rejects.toMatchObject({
+    await expect(underLock(source(others), lock, refuse).obtain(all)).rejects.toMatchObject({
       code: 'lock-unfit',
       message: '1 program or image differs from prod.lock; no machine was changed',
       details: [expect.stringContaining(`runc: sha256 ${sha256('runc')} in the lock, ${sha256('another')} now`)],
@@ -77,14 +79,17 @@ describe('a source under a lock', () => {
 
   it('says it for a plan that is only shown, and goes on', async () => {
     const said: string[] = [];
-    expect(await underLock(source(others), lock, (lines) => said.push(...lines)).obtain()).toBe(others);
+    expect(await underLock(source(others), lock, (lines) => said.push(...lines)).obtain(all)).toEqual(forAmd64(others));
     expect(said).toHaveLength(1);
   });
 
   it('refuses another recipe before anything is made', async () => {
-    const recipes = new Map([['runc', 'r2']]);
     const locked = { ...lock, artifacts: lock.artifacts.map((artifact) => ({ ...artifact, recipe: 'r1' })) };
-    const missing = source(first, { recipes, countMissing: async () => 3, obtain: () => Promise.reject(new Error('it was made')) });
-    await expect(underLock(missing, locked, refuse).countMissing()).rejects.toMatchObject({ details: ['runc: this version of kubewright builds it differently'] });
+    const missing = source(first, {
+      recipeOf: (name) => (name === 'runc' ? 'r2' : undefined),
+      countMissing: async () => 3,
+      obtain: () => Promise.reject(new Error('it was made')),
+    });
+    await expect(underLock(missing, locked, refuse).countMissing(all)).rejects.toMatchObject({ details: ['runc: this version of kubewright builds it differently'] });
   });
 });

@@ -1,7 +1,8 @@
 import { readFile, stat } from 'node:fs/promises';
 import { dirname, extname, join, basename } from 'node:path';
-import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
+import type { ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { artifactLockJson, artifactLockSchema } from '../../contract/artifact-lock.ts';
@@ -9,8 +10,9 @@ import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource } from './artifact-source.ts';
-import { lockDifferences } from './lock-differences.ts';
+import type { ArtifactSource, ObtainedArtifacts } from './artifact-source.ts';
+import type { ArtifactAtHand } from './lock-differences.ts';
+import { joinParts, lockDifferences } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
 
 /** The lock file of a cluster file. */
@@ -60,15 +62,16 @@ export function underLock(source: ArtifactSource, lock: ArtifactLockJson, onDiff
   const heed = (differences: readonly string[]): void => void (differences.length > 0 && onDifference(differences));
   return {
     ...source,
-    countMissing: async (names = source.names) => {
-      const missing = await source.countMissing(names);
-      if (missing > 0) heed(lockDifferences(lock, atHand(source, names)));
+    countMissing: async (wanted) => {
+      const missing = await source.countMissing(wanted);
+      const parts = [...wanted].map(([architecture, names]) => ({ architecture, artifacts: lockable(names).map((name) => described(source, name, architecture)) }));
+      if (missing > 0) heed(lockDifferences(lock, { kubernetes: source.release.kubernetes, source: source.maker, ...joinParts(parts) }));
       return missing;
     },
-    obtain: async (names) => {
-      const artifacts = await source.obtain(names);
-      heed(lockDifferences(lock, atHand(source, namesOf(artifacts), artifacts)));
-      return artifacts;
+    obtain: async (wanted) => {
+      const obtained = await source.obtain(wanted);
+      heed(lockDifferences(lock, lockOf(source, obtained)));
+      return obtained;
     },
   };
 }
@@ -88,35 +91,28 @@ export function refuseDifferences({ path }: LockFile, clusterFile: string): OnDi
 }
 
 /** The lock for artifacts that a source provided. */
-export function lockOf(source: ArtifactSource, artifacts: ReadonlyMap<string, Artifact>): ArtifactLockJson {
-  const { kubernetes, architecture, source: maker, artifacts: given } = atHand(source, namesOf(artifacts), artifacts);
-  // Without an answer of kubeadm, earlier versions of kubewright can read the lock too.
-  const answer = findRelease(kubernetes) === undefined ? { kubeadm: source.release.tags } : {};
-  return artifactLockJson({
-    kubernetes,
+export function lockOf(source: ArtifactSource, obtained: ObtainedArtifacts): ArtifactLockJson {
+  const { kubernetes, tags } = source.release;
+  const parts = [...obtained].map(([architecture, artifacts]) => ({
     architecture,
-    source: maker,
-    ...answer,
-    artifacts: given.flatMap(({ sha256, ...rest }) => (sha256 === undefined ? [] : [{ ...rest, sha256 }])),
-  });
+    artifacts: anyClusterArtifacts.flatMap((name) => {
+      const sha256 = artifacts.get(name)?.sha256;
+      return sha256 === undefined ? [] : [{ ...described(source, name, architecture), sha256 }];
+    }),
+  }));
+  const { architecture, ...rest } = joinParts(parts);
+  // Without an answer of kubeadm, earlier versions of kubewright can read the lock too.
+  const answer = findRelease(kubernetes) === undefined ? { kubeadm: tags } : {};
+  return artifactLockJson({ kubernetes, architecture, source: source.maker, ...answer, ...rest });
 }
 
 /** Leaves out what only bundles contain. With a mirror, nodes install the current packages of their distribution. */
-function atHand(
-  { release, maker, architecture, recipes, versionOf }: ArtifactSource,
-  names: readonly ArtifactName[],
-  artifacts?: ReadonlyMap<string, Artifact>,
-): Parameters<typeof lockDifferences>[1] {
-  const given = anyClusterArtifacts
-    .filter((name) => names.includes(name))
-    .map((name) => {
-      const recipe = recipes.get(name);
-      return { name, version: versionOf(name), sha256: artifacts?.get(name)?.sha256, ...(recipe !== undefined && { recipe }) };
-    });
-  return { kubernetes: release.kubernetes, architecture, source: maker, artifacts: given };
-}
+const lockable = (names: readonly ArtifactName[]): readonly ArtifactName[] => anyClusterArtifacts.filter((name) => names.includes(name));
 
-const namesOf = (artifacts: ReadonlyMap<string, Artifact>): readonly ArtifactName[] => [...artifacts.values()].map(({ name }) => name);
+function described({ recipeOf, versionOf }: ArtifactSource, name: ArtifactName, architecture: Architecture): ArtifactAtHand {
+  const recipe = recipeOf(name, architecture);
+  return { name, version: versionOf(name), ...(recipe !== undefined && { recipe }), sha256: undefined };
+}
 
 /** Writes the lock atomically. */
 export async function writeLock(path: string, lock: ArtifactLockJson): Promise<void> {

@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { hostArchitecture } from '../../artifacts/architecture.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts, clusterArtifacts } from '../../artifacts/artifact.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
@@ -22,7 +21,7 @@ async function bundleOf(names: readonly ArtifactName[]): Promise<string> {
   await writeFile(path, 'bytes');
   const artifacts = names.map((name): Artifact => ({ name, version: '1', path, sha256: sha256('bytes'), sizeBytes: 5 }));
   const directory = join(root, 'bundle');
-  await writeBundle({ kubernetes: '1.36.3', architecture: hostArchitecture(), source: 'go', artifacts, directory, isLinked: true }, { signal, onProgress: () => undefined });
+  await writeBundle({ kubernetes: '1.36.3', architecture: 'arm64', source: 'go', artifacts, directory, isLinked: true }, { signal, onProgress: () => undefined });
   return directory;
 }
 
@@ -32,6 +31,7 @@ it.each([
 ])('a bundle gives $what', async ({ names }) => {
   const source = await chooseSource(release('1.36.3'), { source: 'bundle', directory: await bundleOf(names) }, { signal });
   expect(source.names).toEqual(names);
-  expect([...(await source.obtain()).keys()].sort()).toEqual([...names].sort());
-  expect([...(await source.obtain(['runc'])).keys()]).toEqual(['runc']);
+  const obtain = async (wanted: readonly ArtifactName[]) => (await source.obtain(new Map([['arm64', wanted]]))).get('arm64')!;
+  expect([...(await obtain(source.names)).keys()].sort()).toEqual([...names].sort());
+  expect([...(await obtain(['runc'])).keys()]).toEqual(['runc']);
 });

@@ -1,20 +1,23 @@
-import { hostArchitecture } from '../../artifacts/architecture.ts';
+import { usualArchitecture } from '../../artifacts/architecture.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts, artifactVersion, clusterArtifacts } from '../../artifacts/artifact.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { MakerName } from '../../artifacts/maker.ts';
+import type { BuildGraph } from '../../artifacts/build-graph.ts';
 import { recipeOf } from '../../artifacts/build-graph.ts';
 import { deployArtifacts, makerGraph, releaseFrom } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
-import { readIndex } from '../../artifacts/bundle-index.ts';
+import { partFor, readParts } from '../../artifacts/bundle-parts.ts';
 import type { PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
 import { publishedPrograms } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites, publicSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
-import { checkIndex, readBundle } from '../../artifacts/read-bundle.ts';
+import { readBundle } from '../../artifacts/read-bundle.ts';
+import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -26,6 +29,11 @@ import type { PackagesWay } from '../../rules/preflight/preflight-input.ts';
 /** The value of `--source`. */
 export type SourceWish = { readonly source: MakerName } | { readonly source: 'bundle'; readonly directory: string };
 
+export type WantedArtifacts = ByArchitecture<readonly ArtifactName[]>;
+export type ObtainedArtifacts = ByArchitecture<ReadonlyMap<string, Artifact>>;
+/** Addresses of programs by their names. */
+export type PublishedFor = (architecture: Architecture) => ReadonlyMap<string, PublishedProgram>;
+
 /** The source of a plan's artifacts. */
 export interface ArtifactSource {
   /** Names the source and the reason for it, for people. */
@@ -36,19 +44,18 @@ export interface ArtifactSource {
   readonly names: readonly ArtifactName[];
   readonly packages: PackagesWay;
   /** Addresses from which nodes can download its programs. Undefined if there are none: programs that were built here or are in a bundle are not published. */
-  readonly publishedAt?: (mirror: string | undefined) => ReadonlyMap<string, PublishedProgram>;
-  /** The source that built the artifacts, and for which processor architecture. */
+  readonly publishedAt?: (mirror: string | undefined) => PublishedFor;
+  /** The source that built the artifacts. */
   readonly maker: MakerName;
-  readonly architecture: string;
+  /** It has artifacts for these. The first one counts if no node tells its own. */
+  readonly architectures: readonly Architecture[];
   readonly versionOf: (name: ArtifactName) => string;
-  /** Digests of everything that an artifact is made from, if known. */
-  readonly recipes: ReadonlyMap<string, string>;
+  /** Digest of everything that an artifact is made from, if known. */
+  readonly recipeOf: (name: ArtifactName, architecture: Architecture) => string | undefined;
   /** Time or traffic that it takes to get all artifacts, for people. */
   readonly cost: string;
-  /** Number of missing artifacts among these. Default: among all. */
-  readonly countMissing: (names?: readonly ArtifactName[]) => Promise<number>;
-  /** Gets these artifacts. Default: all. */
-  readonly obtain: (names?: readonly ArtifactName[]) => Promise<ReadonlyMap<string, Artifact>>;
+  readonly countMissing: (wanted: WantedArtifacts) => Promise<number>;
+  readonly obtain: (wanted: WantedArtifacts) => Promise<ObtainedArtifacts>;
 }
 
 export interface SourceContext {
@@ -88,10 +95,17 @@ const COST: Readonly<Record<MakerName, string>> = {
 function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact }: SourceContext): ArtifactSource {
   const { maker } = chosen;
   const release = releaseFrom(maker, named);
-  const graph = makerGraph(maker, release);
-  const countMissing: ArtifactSource['countMissing'] = async (names = anyClusterArtifacts) => (await listGraph(graph, names)).filter(({ state }) => state === 'absent').length;
-  const obtain: ArtifactSource['obtain'] = async (names = anyClusterArtifacts) => {
-    const isFilled = (await countMissing(names)) === 0;
+  const graphs = new Map<Architecture, BuildGraph>();
+  const graphFor = (architecture: Architecture): BuildGraph => {
+    const graph = graphs.get(architecture) ?? makerGraph(maker, release, { architecture });
+    graphs.set(architecture, graph);
+    return graph;
+  };
+  const countAbsent = async (architecture: Architecture, names: readonly ArtifactName[]): Promise<number> =>
+    (await listGraph(graphFor(architecture), names)).filter(({ state }) => state === 'absent').length;
+  const obtainFor = async (architecture: Architecture, names: readonly ArtifactName[]): Promise<ReadonlyMap<string, Artifact>> => {
+    const graph = graphFor(architecture);
+    const isFilled = (await countAbsent(architecture, names)) === 0;
     const artifacts = await ensureGraph(graph, names, { signal, onProgress: onArtifact });
     if (!isFilled) await packAhead(artifacts.values(), { root: graph.root, signal });
     return artifacts;
@@ -102,41 +116,50 @@ function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact }
     names: anyClusterArtifacts,
     packages: fromMirror,
     ...(maker === 'upstream' && {
-      publishedAt: (mirror) => publishedPrograms(release, hostArchitecture(), mirror === undefined ? publicSites : mirrorSites(mirror), trustHere(publicSites).digests),
+      publishedAt: (mirror) => (architecture) => publishedPrograms(release, architecture, mirror === undefined ? publicSites : mirrorSites(mirror), trustHere(publicSites).digests),
     }),
     maker,
-    architecture: graph.architecture,
+    architectures: [...new Set([usualArchitecture(), ...architectures])],
     versionOf: (name) => artifactVersion(release, name),
-    recipes: new Map(anyClusterArtifacts.map((name) => [name, recipeOf(graph, name)])),
+    recipeOf: (name, architecture) => recipeOf(graphFor(architecture), name),
     cost: COST[maker],
-    countMissing,
-    obtain,
+    countMissing: async (wanted) => [...(await inTurn(wanted, countAbsent)).values()].reduce((sum, absent) => sum + absent, 0),
+    obtain: (wanted) => inTurn(wanted, obtainFor),
   };
+}
+
+async function inTurn<T>(wanted: WantedArtifacts, work: (architecture: Architecture, names: readonly ArtifactName[]) => Promise<T>): Promise<ByArchitecture<T>> {
+  const results = new Map<Architecture, T>();
+  for (const [architecture, names] of wanted) results.set(architecture, await work(architecture, names));
+  return results;
 }
 
 /** A directory that `artifacts bundle` made. Neither kubewright nor the nodes use any other source. */
 async function bundleSource(release: Release, directory: string, signal: AbortSignal): Promise<ArtifactSource> {
-  const index = await readIndex(directory);
-  checkIndex(directory, index, { kubernetes: release.kubernetes, architecture: hostArchitecture(), names: clusterArtifacts });
-  const hasPackages = index.artifacts.some(({ name }) => name === 'host-packages');
+  const parts = await readParts(directory, { kubernetes: release.kubernetes, names: clusterArtifacts });
+  const [{ index }] = parts;
   // Bundles of earlier versions have no images for network policies.
-  const all = deployArtifacts.filter((name) => index.artifacts.some((artifact) => artifact.name === name));
+  const all = deployArtifacts.filter((name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)));
   return {
     words: `the bundle in ${directory} (source ${index.source})`,
     release: releaseFrom(index.source, release),
     names: all,
-    packages: { from: hasPackages ? hostPackagesOf : 'nowhere' },
+    packages: { from: all.includes('host-packages') ? hostPackagesOf : 'nowhere' },
     maker: index.source,
-    architecture: index.architecture,
+    architectures: parts.map(({ architecture }) => architecture),
     versionOf: (name) => index.artifacts.find((artifact) => artifact.name === name)?.version ?? '',
-    recipes: new Map(),
+    recipeOf: () => undefined,
     cost: '',
     countMissing: async () => 0,
-    obtain: (names = all) => readBundle(directory, index, names, { root: cacheRoot(), signal }),
+    obtain: (wanted) =>
+      inTurn(wanted, (architecture, names) => {
+        const part = partFor(parts, architecture);
+        return readBundle(part.directory, part.index, names, { root: cacheRoot(), signal });
+      }),
   };
 }
 
-/** Artifacts that already exist, from any source. */
+/** Artifacts for amd64 that already exist, from any source. */
 export function sourceAtHand(release: Release, artifacts: ReadonlyMap<string, Artifact>): ArtifactSource {
   return {
     words: 'already available',
@@ -144,17 +167,17 @@ export function sourceAtHand(release: Release, artifacts: ReadonlyMap<string, Ar
     names: [...artifacts.values()].map(({ name }) => name),
     packages: fromMirror,
     maker: 'go',
-    architecture: hostArchitecture(),
+    architectures: ['amd64'],
     versionOf: (name) => artifactVersion(release, name),
-    recipes: new Map(),
+    recipeOf: () => undefined,
     cost: '',
     countMissing: async () => 0,
-    obtain: async () => artifacts,
+    obtain: async () => new Map([['amd64', artifacts]]),
   };
 }
 
 /** Addresses from which nodes download the programs of this source. Throws `refused` if the programs are not published. */
-export function publishedFor({ publishedAt, words }: ArtifactSource, { mirror }: Pull): ReadonlyMap<string, PublishedProgram> {
+export function publishedFor({ publishedAt, words }: ArtifactSource, { mirror }: Pull): PublishedFor {
   if (publishedAt !== undefined) return publishedAt(mirror);
   throw new AppError('refused', `machines cannot download programs from ${words}: they are not published`, {
     hint: 'use --source upstream, or write spec.distribution.mode: push',

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { hostArchitecture } from '../../artifacts/architecture.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
@@ -39,7 +38,7 @@ export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress
   const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
   const artifacts = names.map((name) => artifactOf(made, name));
   const directory = resolve(choice.directory);
-  const order = { kubernetes: graph.release.kubernetes, architecture: hostArchitecture(), source, artifacts, directory, isLinked, isCompressed };
+  const order = { kubernetes: graph.release.kubernetes, architecture: graph.architecture, source, artifacts, directory, isLinked, isCompressed };
   const index = await writeBundle(order, { signal, onProgress });
   const listed = index.artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes }));
   const compressedBytes = index.artifacts.reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);

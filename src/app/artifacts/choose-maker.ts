@@ -1,4 +1,4 @@
-import { hostArchitecture } from '../../artifacts/architecture.ts';
+import { usualArchitecture } from '../../artifacts/architecture.ts';
 import { clusterArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { MakerName, MakerOptions } from '../../artifacts/maker.ts';
@@ -7,6 +7,7 @@ import { answersForUpstream } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
 
 export interface ChosenMaker {
@@ -36,17 +37,19 @@ export async function chooseMaker(release: Release, { signal, root, isReachable 
 export function makerWords({ maker, why }: ChosenMaker, release: Release): string {
   if (maker === 'go') return `source go: ${why}`;
   const mirror = mirrorHere();
-  const resting = restingOnTls(release, hostArchitecture(), trustHere(sitesHere()));
+  const resting = restingOnTls(release, usualArchitecture(), trustHere(sitesHere()));
   const from = mirror === undefined ? '' : `; from ${mirror}`;
   const proof = 'kubewright checks digests and signatures';
   return `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}`;
 }
 
-/** The source whose artifacts for a cluster are all in the cache. */
+/** The source whose artifacts for a cluster are all in the cache, for any architecture. */
 export async function makerInCache(release: Release, root?: string): Promise<MakerName | undefined> {
   for (const maker of makerNames) {
-    const states = await listGraph(makerGraph(maker, releaseFrom(maker, release), { root }), clusterArtifacts);
-    if (states.every(({ state }) => state !== 'absent')) return maker;
+    for (const architecture of architectures) {
+      const states = await listGraph(makerGraph(maker, releaseFrom(maker, release), { root, architecture }), clusterArtifacts);
+      if (states.every(({ state }) => state !== 'absent')) return maker;
+    }
   }
   return undefined;
 }

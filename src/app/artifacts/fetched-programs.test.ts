@@ -69,7 +69,7 @@ function clusterOf(spec: string): Cluster {
 function inputOf(cluster: Cluster) {
   const { pull } = cluster.wide;
   const published = pull?.mirror === undefined ? undefined : publishedPrograms(known, hostArchitecture(), mirrorSites(pull.mirror), digests);
-  return { ...inputFor(cluster, bareMachines(cluster)), artifacts: artifactRefsOf(artifacts, published), release: known };
+  return { ...inputFor(cluster, bareMachines(cluster)), artifacts: artifactRefsOf(new Map([['amd64', artifacts]]), published && (() => published)), release: known };
 }
 
 const planOf = (cluster: Cluster): DeployPlan => planDeploy(inputOf(cluster)).plan;

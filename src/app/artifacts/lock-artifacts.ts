@@ -1,16 +1,20 @@
+import type { Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, writeLock } from './artifact-lock.ts';
-import type { SourceWish } from './artifact-source.ts';
+import type { ArtifactSource, SourceWish } from './artifact-source.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
-import { extendedLock, lockDifferences } from './lock-differences.ts';
+import { extendedLock, lockDifferences, lockedArchitectures } from './lock-differences.ts';
+import { everything } from './wanted-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 export interface LockChoice {
   readonly file?: string | undefined;
   readonly source?: SourceWish | undefined;
+  /** Default: those in the lock, else those in the bundle, else the usual one. */
+  readonly architectures?: readonly Architecture[] | undefined;
   /** Whether to replace a lock that names other bytes. */
   readonly isUpdate: boolean;
 }
@@ -25,17 +29,23 @@ export interface Locked {
 /**
  * Gets the artifacts for a deployment of the cluster file, and records their digests. Throws `lock-unfit` if an existing lock differs and `isUpdate` is false.
  */
-export async function lockArtifacts({ file, source: wish, isUpdate }: LockChoice, { signal, onProgress }: ArtifactContext): Promise<Locked> {
+export async function lockArtifacts({ file, source: wish, architectures, isUpdate }: LockChoice, { signal, onProgress }: ArtifactContext): Promise<Locked> {
   const loaded = await readClusterFile(file, signal);
   const found = await (isUpdate ? lookForLock : readLock)(loaded.path);
   if (found === undefined) throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
   const version = loaded.cluster.wide.kubernetesVersion;
   const source = await sourceForVersion(version, wish, { signal, onProgress, onArtifact: artifactNarrator(onProgress), lock: isUpdate ? undefined : found.lock });
   onProgress(`artifacts: ${source.words}`);
-  const lock = lockOf(source, await source.obtain());
+  const lock = lockOf(source, await source.obtain(everything(source, architectures ?? architecturesToLock(found.lock, source, wish))));
   const differences = found.lock === undefined ? [] : lockDifferences(found.lock, lock);
   if (differences.length > 0 && !isUpdate) refuseDifferences(found, loaded.path)(differences);
-  const isExtended = found.lock !== undefined && extendedLock(found.lock, lock) !== undefined;
-  if (found.lock === undefined || differences.length > 0 || isExtended) await writeLock(found.path, lock);
-  return { path: found.path, lock, differences };
+  const changed = found.lock === undefined || differences.length > 0 ? lock : extendedLock(found.lock, lock);
+  if (changed !== undefined) await writeLock(found.path, changed);
+  return { path: found.path, lock: changed ?? lock, differences };
+}
+
+function architecturesToLock(lock: ArtifactLockJson | undefined, { architectures }: ArtifactSource, wish: SourceWish | undefined): readonly Architecture[] {
+  const locked = lock === undefined ? [] : lockedArchitectures(lock);
+  if (locked.length > 0) return locked;
+  return wish?.source === 'bundle' ? architectures : architectures.slice(0, 1);
 }

@@ -19,7 +19,8 @@ describe('what differs from the lock', () => {
   });
 
   it.each<readonly [string, Partial<AtHand>, string]>([
-    ['another processor', { architecture: 'arm64' }, 'architecture: amd64 in the lock, arm64 now'],
+    ['a new processor from another source', { architecture: 'arm64', source: 'upstream' }, 'arm64 source: go in the lock, upstream now'],
+    ['a new processor with another version', { ...otherRunc({ version: '1.4.4' }), architecture: 'arm64' }, 'arm64 runc: version 1.4.3 in the lock, 1.4.4 now'],
     ['one that went', { artifacts: [kubeadm] }, 'runc: in the lock, but no longer used'],
     ['one that came', { artifacts: [kubeadm, runc, { ...runc, name: 'ctr' }] }, 'ctr: not in the lock'],
     ['another version', otherRunc({ version: '1.4.4' }), 'runc: version 1.4.3 in the lock, 1.4.4 now'],
@@ -53,6 +54,17 @@ describe('what differs from the lock', () => {
     expect(lockDifferences(lock, now({ ...upgraded, ...otherRunc({}) }))).toEqual([expect.stringContaining('runc: sha256')]);
     const next = artifactLockJson({ ...base, kubernetes: '1.37.2', artifacts: [{ ...kubeadm, sha256: NEW }] });
     expect(extendedLock(lock, next)).toBe(next);
+  });
+
+  it('is found for each architecture, after the lock has taken a new one', () => {
+    const arm64 = { architecture: 'arm64', artifacts: [kubeadm, { ...runc, sha256: NEW }] };
+    const mixed = { ...lock, otherArchitectures: [arm64] };
+    expect(lockDifferences(lock, mixed)).toEqual([]);
+    expect(extendedLock(lock, mixed)).toEqual(mixed);
+    expect(extendedLock(lock, { ...lock, ...arm64 })).toEqual(mixed);
+    expect(extendedLock(mixed, lock)).toBeUndefined();
+    expect(lockDifferences(mixed, now(arm64))).toEqual([]);
+    expect(lockDifferences(mixed, now({ architecture: 'arm64' }))).toEqual([expect.stringContaining(`arm64 runc: sha256 ${NEW} in the lock, ${OLD} now`)]);
   });
 
   it('is told where nothing is known of the recipe', () => {

@@ -1,38 +1,94 @@
-import { optionalArtifacts } from '../../artifacts/artifact.ts';
+import { onlyForControlPlanes, optionalArtifacts } from '../../artifacts/artifact.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
+import { architectureNamed } from '../../catalogue/architectures.ts';
 import type { ArtifactLockJson, LockedArtifactJson } from '../../contract/artifact-lock.ts';
 
-/** Artifacts that exist or will be built. The digest of an artifact that is not built yet is unknown. */
-export interface AtHand extends Omit<ArtifactLockJson, 'apiVersion' | 'kind' | 'artifacts'> {
-  readonly artifacts: readonly (Omit<LockedArtifactJson, 'sha256'> & { readonly sha256: string | undefined })[];
+/** The artifacts for one architecture. */
+interface Part<T> {
+  readonly architecture: string;
+  readonly artifacts: readonly T[];
 }
 
-const isOptional = (name: string): boolean => optionalArtifacts.some((artifact) => artifact === name);
+type Parts<T> = Part<T> & { readonly otherArchitectures?: readonly Part<T>[] | undefined };
 
-/** The lock after a plan: the new one if the version of Kubernetes has changed, or the old one with newly used artifacts. Undefined if it stays as it is. */
+/** The digest of an artifact that is not built yet is unknown. */
+export type ArtifactAtHand = Omit<LockedArtifactJson, 'sha256'> & { readonly sha256: string | undefined };
+
+/** Artifacts that exist or will be built. */
+export type AtHand = Pick<ArtifactLockJson, 'kubernetes' | 'source'> & Parts<ArtifactAtHand>;
+
+/** The first architecture has fields of its own, so that earlier versions can read the locks of clusters with one architecture. */
+function partsOf<T>({ architecture, artifacts, otherArchitectures = [] }: Parts<T>): readonly Part<T>[] {
+  return [{ architecture, artifacts }, ...otherArchitectures];
+}
+
+export function lockedArchitectures(lock: ArtifactLockJson): readonly Architecture[] {
+  return partsOf(lock).flatMap(({ architecture }) => architectureNamed(architecture) ?? []);
+}
+
+/** The reverse of `partsOf`. */
+export function joinParts<T>([first, ...others]: readonly Part<T>[]): Parts<T> {
+  if (first === undefined) throw new Error('a lock needs an architecture');
+  return { ...first, ...(others.length > 0 && { otherArchitectures: others }) };
+}
+
+/** Whether a cluster may begin or cease to need the artifact for an architecture. */
+const isOptional = (name: string): boolean => [...optionalArtifacts, ...onlyForControlPlanes].some((artifact) => artifact === name);
+
+/**
+ * The lock after a plan: the new one if the version of Kubernetes has changed, or the old one with newly used artifacts and architectures. Undefined if it stays as it is.
+ */
 export function extendedLock(lock: ArtifactLockJson, now: ArtifactLockJson): ArtifactLockJson | undefined {
   if (lock.kubernetes !== now.kubernetes) return now;
-  const added = now.artifacts.filter(({ name }) => isOptional(name) && !lock.artifacts.some((artifact) => artifact.name === name));
-  return added.length === 0 ? undefined : { ...lock, artifacts: [...lock.artifacts, ...added] };
+  const [before, used] = [partsOf(lock), partsOf(now)];
+  const extended = before.map(({ architecture, artifacts }) => {
+    const added = partFor(used, architecture)?.artifacts.filter(({ name }) => isOptional(name) && !artifacts.some((artifact) => artifact.name === name)) ?? [];
+    return { architecture, artifacts: [...artifacts, ...added] };
+  });
+  const after = [...extended, ...used.filter(({ architecture }) => partFor(before, architecture) === undefined)];
+  return sizeOf(after) === sizeOf(before) ? undefined : { ...lock, ...joinParts(after) };
 }
+
+const partFor = <T>(parts: readonly Part<T>[], wanted: string): Part<T> | undefined => parts.find(({ architecture }) => architecture === wanted);
+const sizeOf = (parts: readonly Part<unknown>[]): number => parts.reduce((sum, { artifacts }) => sum + artifacts.length, 0);
 
 /**
  * Known differences from the lock, one per line. Another version of Kubernetes is not one of them, because the user has written it into the cluster file. The lock then holds only for
- * artifacts that keep their version.
+ * artifacts that keep their version. A new architecture is not one of them either, if it gets the locked versions from the locked source.
  */
 export function lockDifferences(lock: ArtifactLockJson, now: AtHand): readonly string[] {
-  const whole = lock.architecture === now.architecture ? [] : [`architecture: ${lock.architecture} in the lock, ${now.architecture} now`];
-  const before = new Map(lock.artifacts.map((artifact) => [artifact.name, artifact]));
-  if (lock.kubernetes !== now.kubernetes) {
-    const same = now.artifacts.filter(({ name, version }) => before.get(name)?.version === version);
-    return [...whole, ...same.flatMap((artifact) => differenceOf(before.get(artifact.name), artifact, lock.source === now.source))];
-  }
-  const after = new Set(now.artifacts.map(({ name }) => name));
-  const gone = lock.artifacts.filter(({ name }) => !after.has(name) && !isOptional(name)).map(({ name }) => `${name}: in the lock, but no longer used`);
-  const changed = now.artifacts.flatMap((artifact) => differenceOf(before.get(artifact.name), artifact, lock.source === now.source));
-  return [...whole, ...gone, ...changed];
+  const [before, used] = [partsOf(lock), partsOf(now)];
+  const isMixed = new Set([...before, ...used].map(({ architecture }) => architecture)).size > 1;
+  const how = { isSameSource: lock.source === now.source, isUpgrade: lock.kubernetes !== now.kubernetes };
+  return used.flatMap(({ architecture, artifacts }) => {
+    const locked = partFor(before, architecture);
+    const lines = locked === undefined ? firstDifferences(lock, now.source, artifacts, how) : partDifferences(locked.artifacts, artifacts, how);
+    return isMixed ? lines.map((line) => `${architecture} ${line}`) : lines;
+  });
 }
 
-function differenceOf(locked: LockedArtifactJson | undefined, { name, version, sha256, recipe }: AtHand['artifacts'][number], isSameSource: boolean): readonly string[] {
+interface Comparison {
+  readonly isSameSource: boolean;
+  readonly isUpgrade: boolean;
+}
+
+/** For an architecture that the lock does not have. */
+function firstDifferences(lock: ArtifactLockJson, source: string, artifacts: readonly ArtifactAtHand[], { isSameSource, isUpgrade }: Comparison): readonly string[] {
+  if (!isSameSource) return [`source: ${lock.source} in the lock, ${source} now`];
+  if (isUpgrade) return [];
+  const versions = new Map(lock.artifacts.map(({ name, version }) => [name, version]));
+  return artifacts.flatMap(({ name, version }) => ((versions.get(name) ?? version) === version ? [] : [`${name}: version ${versions.get(name)} in the lock, ${version} now`]));
+}
+
+function partDifferences(locked: readonly LockedArtifactJson[], artifacts: readonly ArtifactAtHand[], { isSameSource, isUpgrade }: Comparison): readonly string[] {
+  const before = new Map(locked.map((artifact) => [artifact.name, artifact]));
+  const compared = isUpgrade ? artifacts.filter(({ name, version }) => before.get(name)?.version === version) : artifacts;
+  const after = new Set(artifacts.map(({ name }) => name));
+  const gone = isUpgrade ? [] : locked.filter(({ name }) => !after.has(name) && !isOptional(name)).map(({ name }) => `${name}: in the lock, but no longer used`);
+  return [...gone, ...compared.flatMap((artifact) => differenceOf(before.get(artifact.name), artifact, isSameSource))];
+}
+
+function differenceOf(locked: LockedArtifactJson | undefined, { name, version, sha256, recipe }: ArtifactAtHand, isSameSource: boolean): readonly string[] {
   if (locked === undefined) return isOptional(name) ? [] : [`${name}: not in the lock`];
   if (sha256 === locked.sha256) return [];
   if (version !== locked.version) return [`${name}: version ${locked.version} in the lock, ${version} now`];

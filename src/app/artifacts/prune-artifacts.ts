@@ -5,6 +5,7 @@ import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
 import type { UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
 import { unpackedCopies } from '../../artifacts/unpack-bundled.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import { patchRelease, releases } from '../../catalogue/catalogue.ts';
 import type { ArtifactPruneJson } from '../../contract/artifact-prune.ts';
 import { artifactPruneJson } from '../../contract/artifact-prune.ts';
@@ -19,7 +20,9 @@ const DAY_MS = 24 * 60 * 60_000;
 export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date = new Date()): Promise<readonly UnusedEntry[]> {
   const recent = (await rememberedReleases(root)).filter(({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS);
   const used = [...releases, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
-  const graphs = used.flatMap((release) => makerNames.map((maker) => makerGraph(maker, releaseFrom(maker, release), { root })));
+  const graphs = used.flatMap((release) =>
+    makerNames.flatMap((maker) => architectures.map((architecture) => makerGraph(maker, releaseFrom(maker, release), { root, architecture }))),
+  );
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
   const entries = await unusedEntries(root, new Set([...ofReleases, ...(await rootfsInUse(root))]));
   return [...entries, ...(await unpackedCopies(root)), ...(await unusedPacked(root, await digestsOf(ofReleases.map((id) => entryPath(root, id)))))];

@@ -8,6 +8,7 @@ import { count } from '../../util/count.ts';
 import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
 import { readLock } from '../artifacts/artifact-lock.ts';
 import { fromMirror, publishedFor } from '../artifacts/artifact-source.ts';
+import { everything } from '../artifacts/wanted-artifacts.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
 import { checkConsents } from '../consents/check-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -42,7 +43,7 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   const source = context.source === undefined && pull === undefined ? undefined : await chosenSource(loaded, context);
   if (source !== undefined && pull !== undefined) publishedFor(source, pull);
   // A bundle can be checked now. Other sources would have to build or download first.
-  if (context.source?.source === 'bundle') await source?.obtain();
+  if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
   const snapshot = await observeSettled([...preflightProbes, ...manualFlagProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
     ...context,
@@ -50,7 +51,7 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   });
   refuseDisputed(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
-  const judged = await judgePreflight(loaded, snapshot, { ...context, packages });
+  const judged = await judgePreflight(loaded, snapshot, { ...context, packages, architectures: source?.architectures });
   const { report, errors, warnings } = judged;
   if (errors.length + warnings.length > 0) return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
   // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.

@@ -19,7 +19,10 @@ import { readingHost } from '../testing/reading-host.ts';
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: digestOfCluster(demoCluster), warnings: [] };
 const made = new Map(
-  [...foretoldArtifactRefs(release)].map(([name, ref]) => [name, { ...ref, name: name as never, path: `/cache/${ref.fileName}`, sha256: `digest of ${name}`, sizeBytes: 7 }]),
+  [...foretoldArtifactRefs(release).get('amd64')!].map(([name, ref]) => [
+    name,
+    { ...ref, name: name as never, path: `/cache/${ref.fileName}`, sha256: `digest of ${name}`, sizeBytes: 7 },
+  ]),
 );
 
 /** A recorded machine on which nothing is installed. It has no preflight facts. */
@@ -53,7 +56,7 @@ async function planOn(world: Readonly<Record<string, keyof typeof answers>>, mis
     countMissing: async () => missing,
     obtain: async () => {
       log.push('build');
-      return made;
+      return new Map([['amd64', made]]);
     },
     ...source,
   };
@@ -108,7 +111,7 @@ it('looks at the machines with a bundle of 0.1.0, and names what it lacks for a 
 
 it('asks machines the same whether or not the digests are known', () => {
   const input = { cluster: demoCluster, desired: '', release };
-  expect(deployProbes({ ...input, artifacts: foretoldArtifactRefs(release) })).toEqual(deployProbes({ ...input, artifacts: artifactRefsOf(made) }));
+  expect(deployProbes({ ...input, artifacts: foretoldArtifactRefs(release) })).toEqual(deployProbes({ ...input, artifacts: artifactRefsOf(new Map([['amd64', made]])) }));
 });
 
 it('refuses machines that are to fetch what is published nowhere, before it looks at any', async () => {

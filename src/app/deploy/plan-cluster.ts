@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
+import type { ArtifactName } from '../../artifacts/artifact.ts';
 import { optionalArtifacts } from '../../artifacts/artifact.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
@@ -14,12 +16,13 @@ import type { DeployAnswer, DeployInput } from '../../planners/plan-deploy.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { artifactRefsOf, foretoldArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
-import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import { artifactRefsOf, filesOf, foretoldArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
+import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../artifacts/artifact-source.ts';
 import { publishedFor, sourceAtHand } from '../artifacts/artifact-source.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
 import { extendedLock } from '../artifacts/lock-differences.ts';
 import { gettingWords, neededArtifacts } from '../artifacts/needed-artifacts.ts';
+import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import { releaseBetween } from '../releases/release-between.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import { changesJson } from '../plans/changes-json.ts';
@@ -76,6 +79,7 @@ export interface PlanContext extends SettleContext {
 /** A plan for a cluster file. */
 export interface PlannedCluster extends RunnablePlan {
   readonly loaded: LoadedCluster;
+  readonly obtained: ObtainedArtifacts;
   /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
   readonly consentsNeeded: readonly string[];
   /** The new lock file, written next to the cluster file when the plan runs. Undefined if the lock stays as it is. */
@@ -118,7 +122,7 @@ async function planUnderLock(loaded: LoadedCluster, context: PlanContext): Promi
   const planned = await planFrom(loaded, locked(source), context, between);
   // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
   if (file === undefined || planned.json.stages !== undefined) return planned;
-  const now = lockOf(source, planned.artifacts);
+  const now = lockOf(source, planned.obtained);
   const lock = file.lock === undefined ? now : extendedLock(file.lock, now);
   return lock === undefined ? planned : { ...planned, newLock: { path: file.path, lock } };
 }
@@ -205,29 +209,43 @@ async function planFrom(loaded: LoadedCluster, source: ArtifactSource, context: 
   const others = notLookedAt(cluster, looked);
   if (others.length > 0) onProgress(`skipping ${nameRanges(others)}, which this change does not affect`);
   for (const line of doubtLines(cluster.nodes, first)) onProgress(line);
-  const forWarnings = await preflight(loaded, first, { ...context, fleet, packages: source.packages });
+  const forWarnings = await preflight(loaded, first, { ...context, fleet, packages: source.packages, architectures: source.architectures });
   for (const line of unseenLines(unseenMachines(loaded, first).members)) onProgress(line);
   const needed = neededArtifacts(source, {
     policies: plansPolicies({ ...foretold, snapshot: first }),
     etcdBridge: plansEtcdBridge({ ...foretold, snapshot: first }),
     uploads: cluster.wide.backup?.upload !== undefined,
   });
-  const missing = await source.countMissing(needed);
+  const missing = await source.countMissing(wantedBy({ cluster, snapshot: first }, needed, source));
   if (missing > 0) {
     refuseWhatCannotBe(loaded, first, planDeploy({ ...foretold, aside: new Set(others), snapshot: first }));
     onProgress(gettingWords(missing, source));
   }
-  const artifacts = await source.obtain(needed);
-  if (missing > 0) onProgress('looking at the machines again, because the first look is old');
-  const snapshot = missing > 0 ? await look() : first;
-  const answer = planDeploy({ ...foretold, aside: new Set(notLookedAt(cluster, looked)), artifacts: artifactRefsOf(artifacts, published), snapshot });
+  const { obtained, snapshot } = await obtainAndLook({ cluster, snapshot: first }, needed, source, missing > 0 ? { look, onProgress } : undefined);
+  const answer = planDeploy({ ...foretold, aside: new Set(notLookedAt(cluster, looked)), artifacts: artifactRefsOf(obtained, published), snapshot });
   refuseWhatCannotBe(loaded, snapshot, answer);
   const { plan, refused, removals } = answer;
   checkWellFormed(plan, new Set(given.keys()));
   await refuseUnallowed(answer, snapshot, { ...context, fleet });
   const consentsNeeded = context.consents === undefined ? [...forWarnings, ...removalFlags(removals), ...memberFlags(answer.unstarted)] : [];
   const json = { ...toJson(cluster.wide.name, plan), changes: changesJson(answer.changes), allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')) };
-  return { ...runnableFor(cluster, snapshot), fleet, loaded, consentsNeeded, given, plan, json, refused, snapshot, artifacts };
+  return { ...runnableFor(cluster, snapshot), fleet, loaded, consentsNeeded, given, plan, json, refused, snapshot, obtained, artifacts: filesOf(obtained) };
+}
+
+/** Gets the artifacts. If that takes long, `again` looks at the machines once more. That look may show a node with another architecture, which did not answer before. */
+async function obtainAndLook(
+  first: { readonly cluster: Cluster; readonly snapshot: Snapshot },
+  needed: readonly ArtifactName[],
+  source: ArtifactSource,
+  again: { readonly look: () => Promise<Snapshot>; readonly onProgress: (line: string) => void } | undefined,
+): Promise<{ readonly obtained: ObtainedArtifacts; readonly snapshot: Snapshot }> {
+  const wanted = wantedBy(first, needed, source);
+  const obtained = await source.obtain(wanted);
+  if (again === undefined) return { obtained, snapshot: first.snapshot };
+  again.onProgress('looking at the machines again, because the first look is old');
+  const snapshot = await again.look();
+  const now = wantedBy({ ...first, snapshot }, needed, source);
+  return { obtained: isDeepStrictEqual([...now], [...wanted]) ? obtained : await source.obtain(now), snapshot };
 }
 
 /** Rejects what the user has not allowed, and what pods prevent. */

@@ -6,6 +6,7 @@ import { plansEtcdBridge, plansPolicies } from '../../planners/plan-deploy.ts';
 import { nextStage } from '../../planners/upgrade/next-stage.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { gettingWords, neededArtifacts } from '../artifacts/needed-artifacts.ts';
+import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
 import type { ChosenRelease } from '../releases/release-between.ts';
@@ -66,10 +67,11 @@ async function obtainLast({ cluster }: LoadedCluster, snapshot: Snapshot, { last
     etcdBridge: plansEtcdBridge({ cluster, snapshot, release: last.release }),
     uploads: cluster.wide.backup?.upload !== undefined,
   });
-  const missing = await last.countMissing(needed);
+  const wanted = wantedBy({ cluster, snapshot }, needed, last);
+  const missing = await last.countMissing(wanted);
   if (missing > 0) {
     await tryPlan();
     onProgress(gettingWords(missing, last));
   }
-  await last.obtain(needed);
+  await last.obtain(wanted);
 }

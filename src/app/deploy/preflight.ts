@@ -1,4 +1,5 @@
-import { hostArchitecture } from '../../artifacts/architecture.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import type { FindingJson, ReportJson } from '../../contract/report.ts';
 import { judgedReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -44,6 +45,8 @@ export interface PreflightContext {
   readonly consents?: Consents;
   /** Where nodes get missing packages. Default: their mirror. */
   readonly packages?: PackagesWay;
+  /** The source has artifacts for these. Default: all. */
+  readonly architectures?: readonly Architecture[] | undefined;
 }
 
 /** The result of preflight. */
@@ -63,7 +66,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   const input: PreflightInput = {
     wide: cluster.wide,
     nodes,
-    architecture: hostArchitecture(),
+    architectures: context.architectures ?? architectures,
     packages,
     kubeletFlags: minor.settings.flags.kubelet,
     snapshot,

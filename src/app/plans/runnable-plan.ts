@@ -16,6 +16,7 @@ export interface RunnablePlan {
   readonly refused: readonly RefusedStep[];
   /** Facts that the plan was made from. */
   readonly snapshot: Snapshot;
+  /** By sha256, because the programs of two architectures have the same names. */
   readonly artifacts: ReadonlyMap<string, Artifact>;
   /** Paths of other files that nodes get, by the names in the plan. They are sent as they are, because a compressed copy in the cache would stay there. */
   readonly ownFiles?: ReadonlyMap<string, string>;

@@ -67,7 +67,7 @@ class PlayingHost {
   }
 }
 
-const artifact = (name: string): [string, Artifact] => [name, { name, path: `/cache/${name}`, sha256: sha256(name), sizeBytes: 100, version: '1' } as unknown as Artifact];
+const artifact = (name: string): [string, Artifact] => [sha256(name), { name, path: `/cache/${name}`, sha256: sha256(name), sizeBytes: 100, version: '1' } as unknown as Artifact];
 
 async function run(
   step: DeployStep,

@@ -20,6 +20,7 @@ const DETAIL_LINES = 15;
 export interface StepWorld {
   readonly host: Host;
   readonly texts: Readonly<Record<string, string>>;
+  /** By sha256. */
   readonly artifacts: ReadonlyMap<string, Artifact>;
   /** See `RunnablePlan`. */
   readonly ownFiles?: ReadonlyMap<string, string> | undefined;
@@ -108,9 +109,9 @@ interface LocalFile {
 function filesOf(blobs: readonly BlobRef[], { artifacts, ownFiles }: StepWorld): readonly LocalFile[] {
   return [...new Map(blobs.map((blob) => [blob.sha256, blob] as const)).values()].map(({ artifact, sha256, sizeBytes }) => {
     const own = ownFiles?.get(artifact);
-    const path = own ?? artifacts.get(artifact)?.path;
+    const path = own ?? artifacts.get(sha256)?.path;
     if (path === undefined) throw new AppError('internal', `artifact ${artifact} is missing`);
-    return { sha256, sizeBytes, path, isOwn: own !== undefined, isTemporary: artifacts.get(artifact)?.images !== undefined };
+    return { sha256, sizeBytes, path, isOwn: own !== undefined, isTemporary: artifacts.get(sha256)?.images !== undefined };
   });
 }
 

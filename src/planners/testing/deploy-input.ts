@@ -21,7 +21,7 @@ function artifact(name: string, fileName: string, images: readonly string[] = []
 }
 
 /** Invented versions of all artifacts that a cluster needs. */
-const artifacts: ArtifactRefs = new Map([
+export const inventedArtifacts: ArtifactRefs = new Map([
   ...PROGRAMS.map((name) => artifact(name, name)),
   ...PLUGINS.map((name) => artifact(`cni-${name}`, name)),
   artifact('images-control-plane', 'images-control-plane.tar', ['kube-apiserver:1', 'etcd:1']),
@@ -29,6 +29,8 @@ const artifacts: ArtifactRefs = new Map([
   artifact('images-policy', 'images-policy.tar', ['kube-router:1']),
   artifact('images-etcd-bridge', 'images-etcd-bridge.tar', ['etcd:2']),
 ]);
+
+const artifacts: DeployInput['artifacts'] = new Map([['amd64', inventedArtifacts]]);
 
 const releaseOf = ({ wide }: Cluster): Release => findRelease(wide.kubernetesVersion) as Release;
 

@@ -1,3 +1,4 @@
+import type { Architecture } from '../../catalogue/architectures.ts';
 import type { PreflightFacts } from '../../facts/preflight/preflight-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { NetworkFacts } from '../../facts/network/network-facts.ts';
@@ -39,8 +40,8 @@ export interface PreflightInput {
     readonly network: { readonly plugin: ClusterWide['network']['plugin']; readonly podCIDR: string; readonly serviceCIDR: string };
   };
   readonly nodes: readonly ExpectedNode[];
-  /** The architecture of the artifacts, with Debian's name. */
-  readonly architecture: 'amd64' | 'arm64';
+  /** The source has artifacts for these. */
+  readonly architectures: readonly Architecture[];
   readonly packages: PackagesWay;
   /** The flags that the kubelet of the release knows, without dashes. */
   readonly kubeletFlags: readonly string[];

@@ -56,7 +56,7 @@ export const readyInput: PreflightInput = {
     network: { plugin: 'flannel', podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
   },
   nodes: preflightNodes,
-  architecture: 'amd64',
+  architectures: ['amd64'],
   packages: { from: 'mirror' },
   kubeletFlags: flags136.kubelet,
   snapshot: {

@@ -1,0 +1,64 @@
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Architecture } from '../catalogue/architectures.ts';
+import { architectureNamed, architectures } from '../catalogue/architectures.ts';
+import { AppError } from '../errors/app-error.ts';
+import { allowMissing } from '../util/allow-missing.ts';
+import type { BundleIndex } from './bundle-index.ts';
+import { INDEX_FILE, readIndex } from './bundle-index.ts';
+import type { BundleUse } from './read-bundle.ts';
+import { checkIndex } from './read-bundle.ts';
+
+/** The artifacts of a bundle for one architecture. The first part is in the bundle's folder. Each other part is a complete bundle in a subfolder named after its architecture. */
+export interface BundlePart {
+  readonly architecture: Architecture;
+  readonly directory: string;
+  readonly index: BundleIndex;
+}
+
+export type BundleParts = readonly [BundlePart, ...BundlePart[]];
+
+/** Throws `bundle-unfit` if a part does not fit the cluster or the first part. Does not read the files. */
+export async function readParts(directory: string, use: BundleUse): Promise<BundleParts> {
+  const first = await readPart(directory, use);
+  const others: BundlePart[] = [];
+  for (const architecture of architectures) {
+    const folder = join(directory, architecture);
+    if ((await stat(join(folder, INDEX_FILE)).catch(allowMissing)) === undefined) continue;
+    const part = await readPart(folder, use);
+    const difference = part.architecture === architecture ? differenceOf(part.index, first.index) : `it is for ${part.architecture}`;
+    if (difference !== undefined)
+      throw new AppError('bundle-unfit', `${folder} does not belong to the bundle in ${directory}: ${difference}`, { hint: remake([first.architecture, architecture], directory) });
+    others.push(part);
+  }
+  return [first, ...others];
+}
+
+/** Throws `bundle-unfit` if the bundle has nothing for this architecture. */
+export function partFor(parts: BundleParts, wanted: Architecture): BundlePart {
+  const found = parts.find(({ architecture }) => architecture === wanted);
+  if (found !== undefined) return found;
+  const [{ directory }] = parts;
+  const present = parts.map(({ architecture }) => architecture);
+  throw new AppError('bundle-unfit', `the bundle in ${directory} is for ${present.join(' and ')}, but the cluster needs ${wanted}`, {
+    hint: remake([...present, wanted], directory),
+  });
+}
+
+async function readPart(directory: string, use: BundleUse): Promise<BundlePart> {
+  const index = await readIndex(directory);
+  checkIndex(directory, index, use);
+  const architecture = architectureNamed(index.architecture);
+  if (architecture !== undefined) return { architecture, directory, index };
+  throw new AppError('bundle-unfit', `the bundle in ${directory} is for ${index.architecture}, which this version of kubewright does not support`);
+}
+
+/** All nodes must get the same versions, and images with the same names. */
+function differenceOf(part: BundleIndex, first: BundleIndex): string | undefined {
+  if (part.source !== first.source) return `it is from source ${part.source}`;
+  const versions = new Map(first.artifacts.map(({ name, version }) => [name, version]));
+  const other = part.artifacts.find(({ name, version }) => (versions.get(name) ?? version) !== version);
+  return other && `it has ${other.name} ${other.version}`;
+}
+
+const remake = (wanted: readonly Architecture[], directory: string): string => `complete it with: kubewright artifacts bundle --arch ${wanted.join(',')} -o ${directory}`;
