@@ -16,8 +16,10 @@ class ByName extends BaseSequencer {
 /** A log of CI has only the message of a failed test, so it must name what was found. By default, values end after 40 characters. */
 const chaiConfig = { truncateThreshold: 2000 };
 
+const setupFiles = ['scripts/checks/seed-properties.ts', ...('KUBEWRIGHT_RECORD_PLANS' in process.env ? ['scripts/checks/record-plans.ts'] : [])];
+
 /** All test files share their loaded modules, because loading these for each file would take longer than the tests. Tests must undo what they change in the process. */
-const oneModuleGraph = { chaiConfig, isolate: false, maxWorkers: 2, setupFiles: ['scripts/checks/seed-properties.ts'] };
+const oneModuleGraph = { chaiConfig, isolate: false, maxWorkers: 2, setupFiles };
 
 /** Tests on lab machines share one lab, so they run one after another in one process. */
 const onTheLab = {
