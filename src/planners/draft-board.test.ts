@@ -44,3 +44,8 @@ describe('a step that needs another', () => {
   it('loses it where the other is drafted only afterwards', () =>
     expect(boardWith(draft('b', { isMet: false, needs: ['a'] }), draft('a', { isMet: false })).drafted().undrafted).toEqual([{ id: 'b', needs: 'a', isLate: true }]));
 });
+
+it('throws on a second step with the same id, which would replace the first one and its needs', () => {
+  const board = boardWith(draft('a', { isMet: false }));
+  expect(() => board.addMeans(draft('a', { isMet: false }))).toThrow('two steps have the id a');
+});

@@ -237,6 +237,7 @@ export class DraftBoard {
   }
 
   #toStep(draft: Draft, actions: readonly Planned<Action>[]): DeployStep {
+    if (this.#steps.has(draft.id)) throw new Error(`two steps have the id ${draft.id}`);
     const goals = actions.filter(({ role }) => role === 'goal').map(({ action }) => kindOf(action).words());
     return {
       id: draft.id,

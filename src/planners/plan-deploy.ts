@@ -301,7 +301,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   };
   const upgrade =
     upgrading === undefined ? [] : planUpgrade(scene, staying, { ...upgrading, retire, before: after(...api, ...restarts, ...SETTINGS_STEPS, ...forgotten, ...moving.both) });
-  planJoins(scene, standing, { begun, api, leaving, upgrade, moving });
+  planJoins(scene, standing, { begun, api, leaving, upgrade, restarts, moving });
   planFinalAddresses(scene, concerned, after(...plannedSteps(scene.board, names)));
   for (const context of concerned) planNodeSettings(scene, context, after(...api));
   for (const context of concerned) planReturn(scene, context, after(...api));
@@ -333,18 +333,22 @@ function planBegun(scene: Scene, context: NodeContext, api: readonly string[]): 
   if (scene.board.has(init)) planProof(scene, context, api);
 }
 
+const memberProofStep = (node: string): string => `${node}/prove-member`;
+
 interface Joins {
   readonly begun: readonly NodeContext[];
   readonly api: readonly string[];
   readonly leaving: Leaving;
   /** Steps of an upgrade. */
   readonly upgrade: readonly string[];
+  /** Steps that restart something for new settings or certificates. */
+  readonly restarts: readonly string[];
   /** Whether control planes get other addresses, and the steps that let etcd connect from both. */
   readonly moving: { readonly areMoving: boolean; readonly both: readonly string[] };
 }
 
 /** Control planes join one after another, because etcd takes one learner at a time. Workers join in parallel as soon as the API answers. */
-function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun, api, leaving, upgrade, moving: { areMoving, both } }: Joins): void {
+function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun, api, leaving, upgrade, restarts, moving: { areMoving, both } }: Joins): void {
   const controlPlanes = joining.filter(isControlPlane);
   const again = leaving.rejoins.map(({ context }) => context);
   for (const context of joining) planProxy(scene, context, after(CA_STEP));
@@ -354,10 +358,10 @@ function planJoins(scene: Scene, { members, joining, unseen }: Standing, { begun
   for (const context of unproven) {
     // The proof occupies the node, and would wait for the files that this step removes.
     planTidy(scene, context);
-    planProof(scene, context, [proxyStep(context.node.name), tidyStep(context.node.name)]);
+    planProof(scene, context, [proxyStep(context.node.name), tidyStep(context.node.name)], memberProofStep(context.node.name));
   }
   const gone = leaving.unstarted.map(({ step }) => step);
-  let before: readonly string[] = [...both, ...upgrade, ...api, ...gone, ...namesOf([...begun, ...unproven]).map(proveStep)];
+  let before: readonly string[] = [...both, ...upgrade, ...api, ...gone, ...restarts, ...namesOf(begun).map(proveStep), ...namesOf(unproven).map(memberProofStep)];
   for (const context of controlPlanes) {
     planJoin(scene, context, { needs: after(TOKEN_STEP, CA_STEP, PKI_STEP, ...SETTINGS_STEPS, ...before), api, areMoving });
     before = [joinStep(context.node.name), proveStep(context.node.name)];

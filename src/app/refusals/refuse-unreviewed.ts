@@ -22,6 +22,8 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
 }
 
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {
+  // A proof changes nothing, so it needs no review.
+  if (step.actions.length === 0) return [];
   if (reviewed === undefined) return [`not reviewed: ${step.id}: ${step.title}`];
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
   const known = new Set(reviewed.actions.map(canonicalJson));
