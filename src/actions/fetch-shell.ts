@@ -19,6 +19,10 @@ export interface FetchedProgram {
 
 const SILENCE_SECONDS = 60;
 const CURL = ['curl', '-fsSL', '--retry', '3', '--connect-timeout', '20', '--speed-limit', '1', '--speed-time', String(SILENCE_SECONDS)];
+/** curl's own `--retry` handles timeouts, 429 and 503. With these exit codes it gives up, although it could continue. */
+const BROKEN_CONNECTION = '16|18|35|52|55|56|92';
+const NO_RANGES = '33';
+const ATTEMPTS = 8;
 /** Stands for the whole file instead of an archive member, and for an unknown archive digest. */
 const WHOLE = '-';
 
@@ -32,7 +36,12 @@ kw_unfetched() { rm -rf "$fetched"; printf '%s %s\\n' "$url" "$1"; exit 1; }
 kw_fetch() {
   url=$1; archive=$2; fetched=${BLOB_DIR}/$(printf %s "$url" | sha256sum | cut -c1-16).fetched; shift 2
   rm -rf "$fetched"; mkdir -p "$fetched/in"
-  ${command(...CURL)} -o "$fetched/file" "$url" || kw_unfetched 'could not be downloaded by this machine'
+  attempts=0
+  until ${command(...CURL)} -C - -o "$fetched/file" "$url"; do
+    case $? in ${NO_RANGES}) rm -f "$fetched/file" ;; ${BROKEN_CONNECTION}) ;; *) attempts=${ATTEMPTS} ;; esac
+    attempts=$((attempts + 1))
+    [ "$attempts" -lt ${ATTEMPTS} ] || kw_unfetched 'could not be downloaded by this machine'
+  done
   if [ "$1" != ${WHOLE} ]; then
     [ "$archive" = ${WHOLE} ] || [ "$(kw_sha "$fetched/file")" = "$archive" ] || kw_unfetched "differs from the planned archive (sha256 $(kw_sha "$fetched/file"), not $archive): deleted"
     printf '%s\\n' "$@" | sed -n 'p;n' > "$fetched/members"

@@ -1,11 +1,13 @@
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
+import type { PollClock } from '../util/poll.ts';
 import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { anyClusterArtifacts } from './artifact.ts';
 import type { BuildGraph } from './build-graph.ts';
 import { buildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
+import { cacheRoot } from './cache.ts';
 import type { UpstreamSites } from './upstream/sites.ts';
 import { sitesHere } from './upstream/sites.ts';
 import type { Trust } from './upstream/trust.ts';
@@ -26,12 +28,15 @@ export interface MakerOptions {
   readonly sites?: UpstreamSites;
   /** Default: `trustHere()`. */
   readonly trust?: Trust;
+  /** For the pauses between the attempts of a download. Default: the system's. */
+  readonly clock?: PollClock;
 }
 
 /** How the source makes the artifacts of a release. Get `release` from `releaseFrom` first. */
-export function makerGraph(maker: MakerName, release: Release, { root, architecture = usualArchitecture(), sites = sitesHere(), trust }: MakerOptions = {}): BuildGraph {
+export function makerGraph(maker: MakerName, release: Release, options: MakerOptions = {}): BuildGraph {
+  const { root = cacheRoot(), architecture = usualArchitecture(), sites = sitesHere(), trust, clock } = options;
   if (maker === 'go') return buildGraph(release, root, buildUnits(release), architecture);
-  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root) }), hostPackagesUnit], architecture);
+  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }), hostPackagesUnit], architecture);
 }
 
 /** All artifacts that a source may have to provide for clusters. */

@@ -28,7 +28,7 @@ const systemClock: PollClock = {
 };
 
 /**
- * Calls `check` every `everyMs` (default 250) until it returns something other than `undefined`. This is the only place that waits for time, so every wait has
+ * Calls `check` every `everyMs` (default 250) until it returns something other than `undefined`. This file is the only place that waits for time, so every wait has
  * a condition and a deadline. Throws `gate-closed`, with the awaited condition, at the deadline. Throws `interrupted` on abort. Errors of `check` are passed on
  * at once. `check` runs at least once, and the deadline does not stop a running one. To stop it, pass it the signal.
  */
@@ -42,13 +42,14 @@ export async function pollUntil<T>(check: () => Promise<T | undefined>, options:
     if (answer !== undefined) return answer;
     const leftMs = start + options.deadlineMs - clock.now();
     if (leftMs <= 0) throw tooLate(options);
-    await pause(clock, Math.min(everyMs, leftMs), options);
+    await pause(Math.min(everyMs, leftMs), options);
   }
 }
 
-async function pause(clock: PollClock, ms: number, options: PollOptions): Promise<void> {
+/** The pause between two attempts, for a loop whose pauses differ. Throws `interrupted` on abort. */
+export async function pause(ms: number, options: Pick<PollOptions, 'what' | 'signal' | 'clock'>): Promise<void> {
   try {
-    await clock.delay(ms, options.signal);
+    await (options.clock ?? systemClock).delay(ms, options.signal);
   } catch (cause) {
     throw options.signal?.aborted ? interrupted(options, cause) : cause;
   }
@@ -59,6 +60,6 @@ function tooLate(options: PollOptions): AppError {
   return new AppError('gate-closed', `timed out after ${seconds} s waiting for ${options.what}`, { retry: 'safe', details: options.why?.() ?? [] });
 }
 
-function interrupted(options: PollOptions, cause?: unknown): AppError {
+function interrupted(options: Pick<PollOptions, 'what'>, cause?: unknown): AppError {
   return new AppError('interrupted', `interrupted while waiting for ${options.what}`, { retry: 'safe', cause });
 }

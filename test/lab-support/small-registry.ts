@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { digestOf } from '../../src/artifacts/testing/upstream-server.ts';
+import { digestOf } from '../../src/artifacts/testing/publisher.ts';
 
 const OCI = 'application/vnd.oci.image';
 

@@ -116,6 +116,14 @@ describe('machines that fetch what is published themselves', () => {
     expect([textAt(KUBELET), upstream.served.length]).toEqual(['program kubelet', 2]);
   });
 
+  it('continue after connections that break', async () => {
+    await using shaky = Object.assign(await startUpstream(), { [Symbol.asyncDispose]: async () => shaky.close() });
+    shaky.files.set(`/dl.k8s.io/release/v1.36.3/bin/linux/${hostArchitecture()}/kubelet`, Buffer.from('program kubelet'));
+    shaky.firstFaults.push('reset', 'cut', 'whole', 'cut');
+    expect((await root.runBeside(only(programsOf(planOf(clusterOf(pulling(shaky.url)))), KUBELET))).exitCode).toBe(0);
+    expect([textAt(KUBELET), shaky.firstBytes]).toEqual(['program kubelet', [0, 0, 0, 8]]);
+  });
+
   it('fetch through the proxy of the cluster file', async () => {
     const cluster = clusterOf(`${pulling('http://mirror.example.com/k8s')}\nproxy: { httpProxy: "${serverURL()}" }`);
     const path = `/k8s/dl.k8s.io/release/v1.36.3/bin/linux/${hostArchitecture()}/kubelet`;

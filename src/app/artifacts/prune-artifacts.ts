@@ -6,6 +6,7 @@ import type { UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
 import { unpackedCopies } from '../../artifacts/unpack-bundled.ts';
 import { architectures } from '../../catalogue/architectures.ts';
+import { unfinishedDownloads } from '../../artifacts/upstream/unfinished-downloads.ts';
 import { patchRelease, releases } from '../../catalogue/catalogue.ts';
 import type { ArtifactPruneJson } from '../../contract/artifact-prune.ts';
 import { artifactPruneJson } from '../../contract/artifact-prune.ts';
@@ -16,7 +17,7 @@ import { rememberedReleases } from '../releases/remembered-tags.ts';
 const KEPT_DAYS = 90;
 const DAY_MS = 24 * 60 * 60_000;
 
-/** Cache entries that no release in the catalogue, no recently used release and no lab needs, unpacked bundles, and compressed copies of files that are not in the cache. */
+/** Cache entries that no release in the catalogue, no recently used release and no lab needs, unpacked bundles, unfinished downloads, and compressed copies of files that are not in the cache. */
 export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date = new Date()): Promise<readonly UnusedEntry[]> {
   const recent = (await rememberedReleases(root)).filter(({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS);
   const used = [...releases, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
@@ -25,7 +26,12 @@ export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date 
   );
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
   const entries = await unusedEntries(root, new Set([...ofReleases, ...(await rootfsInUse(root))]));
-  return [...entries, ...(await unpackedCopies(root)), ...(await unusedPacked(root, await digestsOf(ofReleases.map((id) => entryPath(root, id)))))];
+  return [
+    ...entries,
+    ...(await unpackedCopies(root)),
+    ...(await unfinishedDownloads(root)),
+    ...(await unusedPacked(root, await digestsOf(ofReleases.map((id) => entryPath(root, id))))),
+  ];
 }
 
 /** Digests of the artifacts in these entries. Damaged and absent ones have none. */

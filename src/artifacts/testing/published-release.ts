@@ -9,7 +9,7 @@ import { hostArchitecture } from '../architecture.ts';
 import type { PublishedFile } from '../upstream/published-file.ts';
 import { publishedFiles } from '../upstream/published-file.ts';
 import type { UpstreamServer } from './upstream-server.ts';
-import { digestOf } from './upstream-server.ts';
+import { digestOf } from './publisher.ts';
 
 const OCI = 'application/vnd.oci.image';
 const encode = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

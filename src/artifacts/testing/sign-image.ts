@@ -1,6 +1,6 @@
 import type { Signature } from '../upstream/signature.ts';
 import type { UpstreamServer } from './upstream-server.ts';
-import { digestOf } from './upstream-server.ts';
+import { digestOf } from './publisher.ts';
 
 const MANIFEST = 'application/vnd.oci.image.manifest.v1+json';
 

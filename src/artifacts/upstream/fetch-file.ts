@@ -2,10 +2,11 @@ import { readFile, rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
 import { askPublisher, isFailure } from './ask-publisher.ts';
+import type { DownloadOptions, TextAnswer } from './download.ts';
 import { WRONG_BYTES, download, downloadUnchecked, fetchText } from './download.ts';
 import type { PublishedFile } from './published-file.ts';
 import { digestIn } from './published-file.ts';
-import type { Signer } from './signature.ts';
+import type { Signature, Signer } from './signature.ts';
 import type { UpstreamSites } from './sites.ts';
 import { addressAt } from './sites.ts';
 import type { Trust } from './trust.ts';
@@ -14,8 +15,12 @@ import { judge } from './trust.ts';
 export interface Fetching {
   readonly sites: UpstreamSites;
   readonly trust: Trust;
-  readonly signal: AbortSignal;
+  readonly asking: DownloadOptions;
+  /** Called for a file or image that only the TLS connection to its publisher vouches for. */
+  readonly onUnproven: (name: string) => void;
 }
+
+const NOT_FOUND = 404;
 
 /** The URL without `https://`, as people and lists of digests write it. */
 export const urlWithoutScheme = ({ url }: Pick<PublishedFile, 'url'>): string => url.replace(/^https:\/\//, '');
@@ -28,46 +33,59 @@ export const urlWithoutScheme = ({ url }: Pick<PublishedFile, 'url'>): string =>
  * Throws `artifact-failed` if the file is wrong.
  */
 export async function fetchFile(file: PublishedFile, path: string, fetching: Fetching): Promise<void> {
-  const { sites, trust, signal } = fetching;
+  const { sites, trust, asking } = fetching;
   const url = addressAt(sites, file.url);
   const known = trust.digests.get(urlWithoutScheme(file)) ?? file.sha256;
-  if (known !== undefined) return download(url, { path, sha256: known }, { signal });
-  if (file.signedBy !== undefined) return fetchSigned(file, file.signedBy, path, fetching);
-  return download(
-    url,
-    { path, sha256: await askPublisher(urlWithoutScheme(file), sites, (publisher) => digestFrom(addressAt(publisher, file.sumsUrl), file, signal)) },
-    { signal },
-  );
+  if (known !== undefined) return download(url, { path, sha256: known }, asking);
+  const signed = file.signedBy && (await signatureOf(file, fetching));
+  if (file.signedBy !== undefined && signed !== undefined) return fetchSigned({ ...signed, file, signer: file.signedBy }, path, fetching);
+  const sha256 = await askPublisher(urlWithoutScheme(file), sites, (publisher) => digestFrom(addressAt(publisher, file.sumsUrl), file, asking));
+  if (file.signedBy !== undefined) fetching.onUnproven(urlWithoutScheme(file));
+  return download(url, { path, sha256 }, asking);
 }
 
-async function digestFrom(sumsUrl: string, { url }: PublishedFile, signal: AbortSignal): Promise<string> {
-  const { text } = await fetchText(sumsUrl, { signal });
+async function digestFrom(sumsUrl: string, { url }: PublishedFile, asking: DownloadOptions): Promise<string> {
+  const { text } = await fetchText(sumsUrl, asking);
   const sha256 = digestIn(text, basename(url));
   if (sha256 !== undefined) return sha256;
   throw new AppError('artifact-failed', `${sumsUrl} has no sha256 of ${basename(url)}, so kubewright cannot verify the file`, { retry: 'safe' });
 }
 
-async function fetchSigned(file: PublishedFile, signer: Signer, path: string, fetching: Fetching): Promise<void> {
-  const url = addressAt(fetching.sites, file.url);
-  const [signature, certificate] = [await textNextTo(file, '.sig', fetching), await textNextTo(file, '.cert', fetching)];
-  await downloadUnchecked(url, path, fetching);
+type FileSignature = Pick<Signature, 'signature' | 'certificate'>;
+
+interface SignedFile extends FileSignature {
+  readonly file: PublishedFile;
+  readonly signer: Signer;
+}
+
+async function fetchSigned({ file, signer, signature, certificate }: SignedFile, path: string, { sites, trust, asking }: Fetching): Promise<void> {
+  const url = addressAt(sites, file.url);
+  await downloadUnchecked(url, path, asking);
   const content = await readFile(path);
-  const problem = await judge({ content, signature, certificate }, signer, fetching.trust);
+  const problem = await judge({ content, signature, certificate }, signer, trust);
   const fault = problem === undefined ? otherVersion(content, file.version) : `is not signed by ${signer.identity}`;
   if (fault === undefined) return;
   await rm(path, { force: true });
-  throw new AppError('artifact-failed', `${url} ${fault}; kubewright deleted the file`, { details: problem === undefined ? [] : [problem], hint: WRONG_BYTES, retry: 'safe' });
+  // Kubernetes has published a wrong signature before (kubernetes issue 135858).
+  const hint = `${WRONG_BYTES}. If the publisher's signature is wrong, write "SHA256  ${urlWithoutScheme(file)}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`;
+  throw new AppError('artifact-failed', `${url} ${fault}; kubewright deleted the file`, { details: problem === undefined ? [] : [problem], hint, retry: 'safe' });
 }
 
-/** Signatures need no trusted source. If a mirror lacks them, they come from the publisher. */
-async function textNextTo({ url }: PublishedFile, ending: string, { sites, signal }: Fetching): Promise<string> {
-  const textAt = async (at: UpstreamSites): Promise<string> => (await fetchText(`${addressAt(at, url)}${ending}`, { signal })).text;
-  try {
-    return await textAt(sites);
-  } catch (cause) {
-    if (sites.mirrorOf === undefined || !isFailure(cause)) throw cause;
-    return askPublisher(urlWithoutScheme({ url }), sites, textAt);
-  }
+/**
+ * Signatures need no trusted source. If a mirror lacks them, they come from the publisher. Undefined only if the publisher itself has none: Kubernetes signs its
+ * files in a separate step after it has published them.
+ */
+async function signatureOf(file: PublishedFile, { sites, asking }: Fetching): Promise<FileSignature | undefined> {
+  const signatureAt = async (at: UpstreamSites): Promise<FileSignature | undefined> => {
+    const nextTo = (ending: string): Promise<TextAnswer> => fetchText(`${addressAt(at, file.url)}${ending}`, { ...asking, expect: [NOT_FOUND] });
+    const [signature, certificate] = [await nextTo('.sig'), await nextTo('.cert')];
+    return signature.status === NOT_FOUND || certificate.status === NOT_FOUND ? undefined : { signature: signature.text, certificate: certificate.text };
+  };
+  if (sites.mirrorOf === undefined) return signatureAt(sites);
+  const mirrored = await signatureAt(sites).catch((cause: unknown) => {
+    if (!isFailure(cause)) throw cause;
+  });
+  return mirrored ?? askPublisher(urlWithoutScheme(file), sites, signatureAt);
 }
 
 /**

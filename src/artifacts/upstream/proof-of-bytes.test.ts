@@ -98,9 +98,21 @@ describe('a program that is newer than the catalogue', () => {
     ['is signed, and a test version of it', () => put(Buffer.from(`kubeadm v${NEWER}-rc.0\0`)), `is signed, but has another version than ${NEWER}`],
     ['is signed, and its version only begins so', () => put(Buffer.from(`kubeadm v${NEWER}0\0`)), `is signed, but has another version than ${NEWER}`],
     ['has no signature', async () => void mirror.files.set(path, program), 'kubewright cannot verify dl.k8s.io/release/'],
+    [
+      'has no signature, and only the mirror lists its digest',
+      async () => void mirror.files.set(path, program).set(`${path}.sha256`, Buffer.from(sha256(program))),
+      'kubewright cannot verify dl.k8s.io/release/',
+    ],
   ])('is rejected if it %s', async (_what, prepare, said) => {
     await prepare();
     await expect(obtain(NEWER, 'kubeadm')).rejects.toMatchObject(failure(said));
+  });
+
+  it.each([true, false])('is taken with the digest of its publisher if that has no signature, and is named (mirror: %s)', async (isMirrored) => {
+    mirror.files.set(path, program);
+    (isMirrored ? publisher : mirror).files.set(`${path}.sha256`, Buffer.from(sha256(program)));
+    expect((await obtain(NEWER, 'kubeadm', { isMirrored })).get('kubeadm')?.sha256).toBe(sha256(program));
+    expect(events.filter(({ phase }) => phase === 'unproven').map(({ detail }) => detail?.split(' ')[0])).toEqual([path.slice(1)]);
   });
 
   it('needs no signature if the user names its digest', async () => {

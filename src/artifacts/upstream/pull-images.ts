@@ -5,6 +5,7 @@ import type { ImageRecord } from '../artifact.ts';
 import type { Image } from '../oci-image.ts';
 import { imageArchive } from '../oci-image.ts';
 import { bytesContent, fileContent } from '../tar.ts';
+import type { RemoteBlob } from './registry-client.ts';
 import { RegistryClient, hexOf, tagOf } from './registry-client.ts';
 import type { Fetching } from './fetch-file.ts';
 import { toldByPublisher, vouchForImage } from './vouch-for-image.ts';
@@ -13,36 +14,38 @@ export interface ImagePull extends Fetching {
   readonly names: readonly string[];
   readonly architecture: string;
   readonly output: string;
-  readonly scratch: string;
-  readonly onProgress: (detail: string) => void;
-  /** Called for an image that only the TLS connection to its registry vouches for. */
-  readonly onUnproven: (name: string) => void;
+  /** The directory for the parts of the images. It may have parts from an earlier run. */
+  readonly parts: string;
+  /** Receives the name of an image, and the downloaded and the full size of its parts. */
+  readonly onImage: (name: string, bytes: number, totalBytes: number) => void;
 }
 
 /** Writes an archive of images as their publishers have them, and returns their records. Downloads shared parts once. */
-export async function pullImages({ names, architecture, output, scratch, onProgress, onUnproven, ...fetching }: ImagePull): Promise<readonly ImageRecord[]> {
-  const { sites, signal } = fetching;
+export async function pullImages({ names, architecture, output, parts, onImage, ...fetching }: ImagePull): Promise<readonly ImageRecord[]> {
+  const { sites, asking, onUnproven } = fetching;
   const fetched = new Map<string, string>();
   const images: Image[] = [];
   // Asks for all images at the same time. If the publishers are unreachable, this waits only once.
   const told = new Map(await Promise.all(names.map(async (name) => [name, await toldByPublisher(name, fetching)] as const)));
   for (const name of names) {
-    onProgress(name);
-    const registry = new RegistryClient(name, sites, signal);
+    const registry = new RegistryClient(name, sites, asking);
     const tagged = await registry.tagged(tagOf(name));
     if (!(await vouchForImage({ name, digest: tagged.digest, registry, told: told.get(name) }, fetching))) onUnproven(name);
     const { text, digest, mediaType, blobs } = await registry.image(tagged, architecture);
-    for (const blob of blobs) {
-      if (fetched.has(blob.digest)) continue;
-      const path = join(scratch, hexOf(blob.digest));
-      await registry.blob(blob, path);
+    const missing = blobs.filter((blob) => !fetched.has(blob.digest));
+    for (const [index, blob] of missing.entries()) {
+      const path = join(parts, hexOf(blob.digest));
+      await registry.blob(blob, path, (bytes) => onImage(name, sizeOf(missing.slice(0, index)) + bytes, sizeOf(missing)));
       fetched.set(blob.digest, path);
     }
-    const parts = blobs.map(async (blob) => ({ digest: blob.digest, content: await fileContent(fetched.get(blob.digest) ?? '') }));
+    const contents = blobs.map(async (blob) => ({ digest: blob.digest, content: await fileContent(fetched.get(blob.digest) ?? '') }));
     const manifest = { digest, content: bytesContent(Buffer.from(text)) };
-    images.push({ name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(parts))] });
+    images.push({ name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(contents))] });
   }
-  onProgress('writing the archive');
-  await pipeline(imageArchive(images).read(), createWriteStream(output), { signal });
+  await pipeline(imageArchive(images).read(), createWriteStream(output), { signal: asking.signal });
   return images.map(({ name, manifest }) => ({ name, digest: manifest.digest }));
+}
+
+function sizeOf(blobs: readonly RemoteBlob[]): number {
+  return blobs.reduce((sum, { size }) => sum + size, 0);
 }

@@ -6,7 +6,7 @@ import { publishedFiles } from './published-file.ts';
 import type { UpstreamSites } from './sites.ts';
 import { sitesHere } from './sites.ts';
 
-const PATIENCE_MS = 5000;
+const PATIENCE_MS = 10_000;
 
 /** Whether upstream's sites answer. Downloads one small file of this release. */
 export async function answersForUpstream(release: Release, signal: AbortSignal, sites: UpstreamSites = sitesHere()): Promise<boolean> {

@@ -1,7 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { FetchOptions } from './download.ts';
+import type { DownloadOptions } from './download.ts';
 import { download, fetchText } from './download.ts';
+import type { FetchOptions } from './http/transfer.ts';
 import type { UpstreamSites } from './sites.ts';
 
 /** A part of an image, by digest (`sha256:...`). */
@@ -25,7 +26,6 @@ export interface RemoteImage extends RemoteManifest {
 
 const LISTS = ['application/vnd.oci.image.index.v1+json', 'application/vnd.docker.distribution.manifest.list.v2+json'];
 const MANIFESTS = ['application/vnd.oci.image.manifest.v1+json', 'application/vnd.docker.distribution.manifest.v2+json'];
-const UNAUTHORIZED = 401;
 const NOT_FOUND = 404;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
@@ -38,19 +38,19 @@ interface Manifest {
 
 /**
  * Pulls from one repository with the registry's HTTP API (OCI distribution specification 1.1). Some registries require a token even for public images, and give
- * one to anybody.
+ * one to anybody. Docker Hub's tokens last 5 minutes, so any request may need a new one.
  */
 export class RegistryClient {
   readonly #base: string;
   readonly #repository: string;
-  readonly #signal: AbortSignal;
+  readonly #asking: FetchOptions;
   #token: string | undefined;
 
-  constructor(imageName: string, sites: UpstreamSites, signal: AbortSignal) {
+  constructor(imageName: string, sites: UpstreamSites, asking: FetchOptions) {
     const [host = '', ...path] = repositoryOf(imageName).split('/');
     this.#repository = path.join('/');
     this.#base = `${sites.registry(host)}/v2/${this.#repository}`;
-    this.#signal = signal;
+    this.#asking = asking;
   }
 
   /** The current manifest of a tag. It is not verified yet. */
@@ -78,25 +78,21 @@ export class RegistryClient {
   }
 
   /** Downloads a part of an image. */
-  async blob({ digest }: RemoteBlob, path: string): Promise<void> {
-    await download(`${this.#base}/blobs/${digest}`, { path, sha256: hexOf(digest) }, this.#options());
+  async blob({ digest }: RemoteBlob, path: string, onBytes: DownloadOptions['onBytes']): Promise<void> {
+    await download(`${this.#base}/blobs/${digest}`, { path, sha256: hexOf(digest) }, { ...this.#options(), onBytes });
   }
 
   /** Undefined if the registry has nothing with this reference. */
   async find(reference: string, wanted?: string): Promise<RemoteManifest | undefined> {
     const url = `${this.#base}/manifests/${reference}`;
     const accept = { accept: [...LISTS, ...MANIFESTS].join(', ') };
-    let { text, response } = await fetchText(url, { ...this.#options(accept), expect: [UNAUTHORIZED, NOT_FOUND] });
-    if (response.status === UNAUTHORIZED) {
-      await this.#authorize(response.headers.get('www-authenticate') ?? '');
-      ({ text, response } = await fetchText(url, { ...this.#options(accept), expect: [NOT_FOUND] }));
-    }
-    if (response.status === NOT_FOUND) return undefined;
+    const { text, status, headers } = await fetchText(url, { ...this.#options(), headers: accept, expect: [NOT_FOUND] });
+    if (status === NOT_FOUND) return undefined;
     const digest = `sha256:${sha256(text)}`;
     // A tag contains no digest to compare with, but the registry sends one in a header.
-    const told = wanted ?? response.headers.get('docker-content-digest') ?? digest;
+    const told = wanted ?? String(headers['docker-content-digest'] ?? digest);
     if (told !== digest) throw new AppError('artifact-failed', `${url} has the digest ${digest} instead of ${told}; kubewright deleted it`, { retry: 'safe' });
-    const mediaType = (JSON.parse(text) as Manifest).mediaType ?? (response.headers.get('content-type') ?? '').split(';')[0] ?? '';
+    const mediaType = jsonFrom<Manifest>(url, text).mediaType ?? (headers['content-type'] ?? '').split(';')[0] ?? '';
     return { text, digest, mediaType };
   }
 
@@ -104,18 +100,28 @@ export class RegistryClient {
   async #authorize(challenge: string): Promise<void> {
     const fields = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]));
     const realm = fields['realm'];
-    if (realm === undefined || !/^bearer /i.test(challenge))
+    if (realm === undefined || !/^https?:/.test(realm) || !URL.canParse(realm) || !/^bearer /i.test(challenge))
       throw new AppError('artifact-failed', `${this.#base} needs a login (${challenge || 'of unknown type'}), which kubewright does not support here`);
     const url = new URL(realm);
     url.searchParams.set('scope', `repository:${this.#repository}:pull`);
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
-    const { text } = await fetchText(url.href, { signal: this.#signal });
-    const { token, access_token: accessToken } = JSON.parse(text) as { readonly token?: string; readonly access_token?: string };
+    const { text } = await fetchText(url.href, this.#asking);
+    const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(realm, text);
     this.#token = token ?? accessToken;
   }
 
-  #options(headers: Readonly<Record<string, string>> = {}): FetchOptions {
-    return { signal: this.#signal, headers: { ...headers, ...(this.#token !== undefined && { authorization: `Bearer ${this.#token}` }) } };
+  #options(): FetchOptions {
+    const headers = (): Readonly<Record<string, string>> => (this.#token === undefined ? {} : { authorization: `Bearer ${this.#token}` });
+    return { ...this.#asking, login: { headers, renew: (challenge) => this.#authorize(challenge) } };
+  }
+}
+
+/** Proxies and hotspots answer with a page of their own. */
+function jsonFrom<T>(url: string, text: string): T {
+  try {
+    return { ...(JSON.parse(text) as T) };
+  } catch (cause) {
+    throw new AppError('artifact-failed', `${url} did not answer with JSON`, { hint: 'check that no proxy or login page answers instead of the registry', retry: 'safe', cause });
   }
 }
 

@@ -3,6 +3,9 @@ import { basename, join } from 'node:path';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runProgram } from '../../process/run-program.ts';
+import { megabytes } from '../../util/megabytes.ts';
+import type { PollClock } from '../../util/poll.ts';
+import { sha256 } from '../../util/sha256.ts';
 import type { Architecture } from '../architecture.ts';
 import type { ArtifactName, ImageArchiveName, ImageRecord } from '../artifact.ts';
 import { isBinaryName } from '../artifact.ts';
@@ -12,13 +15,19 @@ import type { Fetching } from './fetch-file.ts';
 import { fetchFile } from './fetch-file.ts';
 import type { PublishedFile } from './published-file.ts';
 import { publishedFiles } from './published-file.ts';
+import type { ImagePull } from './pull-images.ts';
 import { pullImages } from './pull-images.ts';
 import { publicSites } from './sites.ts';
+import { withDownloads } from './unfinished-downloads.ts';
 
 const PROGRAM_MODE = 0o755;
 
 /** Where published files come from, and how they are verified. */
-export type UpstreamPlace = Omit<Fetching, 'signal'>;
+export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'> {
+  /** The cache. */
+  readonly root: string;
+  readonly clock?: PollClock | undefined;
+}
 
 /** The units of a release that are downloaded from upstream, in the order in which machines need them. */
 export function upstreamUnits(release: Release, architecture: Architecture, from: UpstreamPlace): readonly BuildUnit[] {
@@ -30,20 +39,36 @@ export function upstreamUnits(release: Release, architecture: Architecture, from
 /** A published file is the same on every mirror, so the recipe contains the publisher's URL. */
 function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
   const outputs = Object.keys(file.programs) as ArtifactName[];
+  const lane = `upstream-${basename(file.url)}`;
   return {
-    lane: `upstream-${basename(file.url)}`,
+    lane,
     outputs,
     inputs: [],
     tools: [],
     recipe: (name) => ({ source: 'upstream', url: file.url, member: isBinaryName(name) ? file.programs[name] : undefined }),
-    make: (making) => makePrograms(file, from, making),
+    make: (making) => withDownloads(from.root, `${lane}-${making.architecture}`, (directory) => makePrograms(file, join(directory, sha256(file.url)), from, making)),
   };
 }
 
-async function makePrograms(file: PublishedFile, from: UpstreamPlace, { outputs, scratch, signal, onProgress }: UnitMaking): Promise<void> {
-  const path = join(scratch, 'published');
+function fetchingFor({ sites, trust, clock }: UpstreamPlace, { signal, onProgress }: UnitMaking): Fetching {
+  return {
+    sites,
+    trust,
+    asking: { signal, clock, onRetry: (words) => onProgress('waiting', words) },
+    onUnproven: (name) => onProgress('unproven', `${name} has no known digest and no valid signature. Only TLS to its publisher protects it`),
+  };
+}
+
+function progressWords(what: string, bytes: number, totalBytes: number | undefined): string {
+  return `${what}, ${megabytes(bytes)}${totalBytes === undefined ? '' : ` of ${megabytes(totalBytes)}`}`;
+}
+
+async function makePrograms(file: PublishedFile, path: string, from: UpstreamPlace, making: UnitMaking): Promise<void> {
+  const { outputs, scratch, signal, onProgress } = making;
+  const fetching = fetchingFor(from, making);
+  const onBytes = (bytes: number, totalBytes: number | undefined): void => onProgress('downloading', progressWords(file.url, bytes, totalBytes));
   onProgress('downloading', file.url);
-  await fetchFile(file, path, { ...from, signal });
+  await fetchFile(file, path, { ...fetching, asking: { ...fetching.asking, onBytes } });
   const unpacked = join(scratch, 'unpacked');
   await mkdir(unpacked);
   if (file.isArchive) await runProgram('tar', ['-xzf', path, '-C', unpacked, '--no-same-owner'], { signal });
@@ -65,14 +90,13 @@ function imagesUnit(name: ImageArchiveName, release: Release, from: UpstreamPlac
     inputs: [],
     tools: [],
     recipe: () => ({ source: 'upstream', images }),
-    make: async ({ architecture, outputs, scratch, signal, onProgress }) => {
-      const records = new Map<ArtifactName, readonly ImageRecord[]>();
-      const telling = {
-        onProgress: (detail: string) => onProgress('downloading', detail),
-        onUnproven: (image: string) => onProgress('unproven', `${image} has no known digest and no valid signature. Only TLS to its registry protects it`),
-      };
-      for (const [archive, output] of outputs) records.set(archive, await pullImages({ ...from, ...telling, names: images, architecture, output, scratch, signal }));
-      return records;
-    },
+    make: (making) =>
+      withDownloads(from.root, `upstream-${name}-${making.architecture}`, async (parts) => {
+        const { architecture, outputs, onProgress } = making;
+        const onImage: ImagePull['onImage'] = (...progress) => onProgress('downloading', progressWords(...progress));
+        const records = new Map<ArtifactName, readonly ImageRecord[]>();
+        for (const [archive, output] of outputs) records.set(archive, await pullImages({ ...fetchingFor(from, making), names: images, architecture, output, parts, onImage }));
+        return records;
+      }),
   };
 }

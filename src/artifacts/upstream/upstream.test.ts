@@ -19,6 +19,7 @@ import { answersForUpstream } from './reachability.ts';
 import type { Trust } from './trust.ts';
 import { trustHere } from './trust.ts';
 import { mirrorHere, mirrorSites, publicSites, sitesHere } from './sites.ts';
+import { unfinishedDownloads } from './unfinished-downloads.ts';
 
 const never = new AbortController().signal;
 const known = releaseFrom('upstream', release('1.36.3'));
@@ -38,7 +39,7 @@ afterEach(async () => {
   await rm(root, { recursive: true });
 });
 
-const graph = () => makerGraph('upstream', known, { root: join(root, 'cache'), sites: upstream.sites, trust });
+const graph = () => makerGraph('upstream', known, { root: join(root, 'cache'), sites: upstream.sites, trust, clock: { now: () => 0, delay: async () => undefined } });
 const obtain = (...names: readonly ArtifactName[]) => ensureGraph(graph(), names, { signal: never });
 const pathEnding = (end: string): string => [...upstream.files.keys()].find((path) => path.endsWith(end)) ?? '';
 
@@ -111,6 +112,24 @@ describe('source upstream', () => {
     const manifest = [...upstream.types].find(([path, type]) => path.includes('/kube-apiserver/') && type.includes('manifest.v1'))?.[0] ?? '';
     upstream.files.set(manifest, Buffer.from('{}'));
     await expect(obtain('images-control-plane')).rejects.toMatchObject({ message: expect.stringContaining('instead of') as string });
+  });
+
+  it('gives everything although each request fails at first, in four ways', async () => {
+    upstream.firstFaults.push(429, 'reset', 'cut', 503);
+    expect((await obtain(...clusterArtifacts, 'images-policy')).size).toBe(clusterArtifacts.length + 1);
+    expect(new Set(upstream.faults.keys())).toEqual(new Set([429, 'reset', 'cut', 503, 'expired']));
+  });
+
+  it('keeps the layers of a run that failed, and downloads only the rest in the next run', async () => {
+    const last = pathEnding(`/blobs/sha256:${sha256(`a layer of ${known.images.etcd}`)}`);
+    const bytes = upstream.files.get(last) ?? Buffer.of();
+    upstream.files.delete(last);
+    await expect(obtain('images-control-plane')).rejects.toThrow('status 404');
+    expect(await unfinishedDownloads(graph().root)).toHaveLength(1);
+    upstream.files.set(last, bytes);
+    upstream.served.length = 0;
+    await obtain('images-control-plane');
+    expect([upstream.served.filter((path) => path.includes('/blobs/')), await unfinishedDownloads(graph().root)]).toEqual([[last], []]);
   });
 
   it('says where something is not published', async () => {

@@ -14,10 +14,10 @@ export interface TaggedImage {
 }
 
 /** Asks the publisher's registry for the digest of a tag, if the image comes from a mirror and is not in the user's list. */
-export async function toldByPublisher(name: string, { sites, trust, signal }: Fetching): Promise<TaggedImage['told']> {
+export async function toldByPublisher(name: string, { sites, trust, asking }: Fetching): Promise<TaggedImage['told']> {
   if (sites.mirrorOf === undefined || trust.digests.has(name)) return undefined;
   try {
-    return (await new RegistryClient(name, sites.mirrorOf, signal).tagged(tagOf(name))).digest;
+    return (await new RegistryClient(name, sites.mirrorOf, asking).tagged(tagOf(name))).digest;
   } catch (cause) {
     if (isFailure(cause)) return cause;
     throw cause;

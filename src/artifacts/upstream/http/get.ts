@@ -1,0 +1,61 @@
+import type { Agent, IncomingMessage } from 'node:http';
+import { AppError } from '../../../errors/app-error.ts';
+import { proxyFor } from './proxy-for.ts';
+
+export interface Get {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+  readonly env: NodeJS.ProcessEnv;
+  /** Called before each connection, with the server and its proxy in words. */
+  readonly onServer: (words: string) => void;
+  readonly onConnected: () => void;
+}
+
+const REDIRECTS = new Set([301, 302, 303, 307, 308]);
+const MAX_REDIRECTS = 10;
+/** Node's default is 250 ms for each address of a name. That is too short for a far or busy line (nodejs/node issue 54359). */
+const CONNECTING = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 3000 } as const;
+
+/**
+ * Sends a GET request, follows redirects, and returns the last answer with its bytes unchanged. Node's `fetch` ignores proxies before Node 24, and does not say
+ * which server failed. Throws the errors of Node's sockets.
+ */
+export async function get(first: URL, request: Get): Promise<IncomingMessage> {
+  // The storage servers to which registries redirect must not see the token, and reject it.
+  const { authorization: _token, ...anonymous } = request.headers;
+  let url = first;
+  for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+    const answer = await send(url, url.origin === first.origin ? request : { ...request, headers: anonymous });
+    const { location } = answer.headers;
+    if (!REDIRECTS.has(answer.statusCode ?? 0) || location === undefined) return answer;
+    answer.destroy();
+    url = redirected(url, location);
+  }
+  throw new AppError('artifact-failed', `${first.href} redirects more than ${MAX_REDIRECTS} times`);
+}
+
+/** Some files have no other protection than TLS, so a redirect may not end it. */
+function redirected(from: URL, location: string): URL {
+  const to = URL.parse(location, from.href);
+  if (to !== null && (to.protocol === 'https:' || to.protocol === from.protocol)) return to;
+  throw new AppError('artifact-failed', `${from.origin}${from.pathname} redirects to an address that is not https`);
+}
+
+async function send(url: URL, { headers, signal, env, onServer, onConnected }: Get): Promise<IncomingMessage> {
+  const proxy = proxyFor(url, env);
+  onServer(proxy === undefined ? url.host : `${url.host} through the proxy ${proxy.host}`);
+  const client = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
+  const agent = proxy && (await agentFor(url, proxy, signal));
+  return new Promise((resolve, reject) => {
+    client
+      .get(url, { ...CONNECTING, headers: { 'user-agent': 'kubewright', ...headers }, signal, agent }, resolve)
+      .on('socket', (socket) => (socket.connecting ? socket.once('connect', onConnected) : onConnected()))
+      .on('error', reject);
+  });
+}
+
+async function agentFor({ protocol }: URL, proxy: URL, signal: AbortSignal): Promise<Agent> {
+  const options = { ...CONNECTING, signal };
+  if (protocol === 'https:') return new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, options);
+  return new (await import('http-proxy-agent')).HttpProxyAgent(proxy, options);
+}
