@@ -107,7 +107,7 @@ describe('audit', () => {
       ),
     );
     const { stdout } = await runOnBench(['audit'], { verbs });
-    expect(stdout.indexOf('error  z')).toBeLessThan(stdout.indexOf('error  a'));
+    expect(stdout.match(/^error {2}\w+/gm)).toEqual(['error  z', 'error  a']);
   });
 });
 
