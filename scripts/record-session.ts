@@ -24,7 +24,7 @@ try {
   const { artifacts } = JSON.parse(list) as { readonly artifacts: readonly { readonly path?: string }[] };
   const programs = { kubewright: TOOL, kubectl: artifacts[0]?.path ?? 'kubectl' };
   const recorded: RecordedCommand[] = [];
-  for (const command of ['kubewright plan', 'kubewright apply --yes', 'kubewright kubeconfig --out kubeconfig', 'kubectl --kubeconfig kubeconfig get nodes'])
+  for (const command of ['kubewright apply --yes', 'kubewright kubeconfig --out kubeconfig', 'kubectl --kubeconfig kubeconfig get nodes'])
     recorded.push({ command, lines: shortened(await record(command, programs)) });
   await writeFile(join(ROOT, 'docs/session.svg'), sessionSvg(recorded));
 } finally {
