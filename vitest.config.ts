@@ -19,7 +19,14 @@ const chaiConfig = { truncateThreshold: 2000 };
 const setupFiles = ['scripts/checks/seed-properties.ts', ...('KUBEWRIGHT_RECORD_PLANS' in process.env ? ['scripts/checks/record-plans.ts'] : [])];
 
 /** All test files share their loaded modules, because loading these for each file would take longer than the tests. Tests must undo what they change in the process. */
-const oneModuleGraph = { chaiConfig, isolate: false, maxWorkers: 2, setupFiles };
+const oneModuleGraph = {
+  chaiConfig,
+  isolate: false,
+  maxWorkers: 2,
+  setupFiles,
+  // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its time compiling the whole program.
+  experimental: { fsModuleCache: true, fsModuleCachePath: 'node_modules/.cache/vitest' },
+};
 
 /** Tests on lab machines share one lab, so they run one after another in one process. */
 const onTheLab = {

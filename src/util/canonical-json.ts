@@ -11,12 +11,11 @@ function written(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if ('toJSON' in value && typeof value.toJSON === 'function') return written((value as { toJSON: () => unknown }).toJSON());
   if (Array.isArray(value)) return `[${value.map((inner) => written(inner) ?? 'null').join(',')}]`;
-  const entries = Object.keys(value)
-    .sort(compareStrings)
-    .flatMap((key) => {
-      const inner = written((value as Record<string, unknown>)[key]);
-      return inner === undefined ? [] : [`${JSON.stringify(key)}:${inner}`];
-    });
+  const entries: string[] = [];
+  for (const key of Object.keys(value).sort(compareStrings)) {
+    const inner = written((value as Record<string, unknown>)[key]);
+    if (inner !== undefined) entries.push(`${JSON.stringify(key)}:${inner}`);
+  }
   return `{${entries.join(',')}}`;
 }
 

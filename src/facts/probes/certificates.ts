@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { keepRecent } from '../../util/keep-recent.ts';
 import { plainAddress } from '../audit/addresses.ts';
 import type { CertificateFact } from '../host-facts.ts';
 import { blocksOf } from '../observe/sections.ts';
@@ -22,14 +23,17 @@ export interface RawCertificate {
 }
 
 const [BEGIN, END] = ['-----BEGIN CERTIFICATE-----', '-----END CERTIFICATE-----'];
+/** All nodes have the same CAs, and a run looks at the nodes several times. */
+const recent = keepRecent<RawCertificate>(200);
 
 /** The certificates of a PEM text. Unreadable ones are left out. */
 export function rawCertificatesIn(text: string): readonly RawCertificate[] {
   const blocks = text.split(BEGIN).slice(1);
   return blocks.flatMap((block) => {
     const end = block.indexOf(END);
+    const pem = `${BEGIN}${block.slice(0, end)}${END}`;
     try {
-      return end === -1 ? [] : [rawCertificate(new X509Certificate(`${BEGIN}${block.slice(0, end)}${END}`))];
+      return end === -1 ? [] : [recent(pem, () => rawCertificate(new X509Certificate(pem)))];
     } catch {
       return [];
     }
