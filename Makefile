@@ -4,6 +4,9 @@
 SHELL := /bin/sh
 BIN := node_modules/.bin
 TSX := $(BIN)/tsx
+# A commit, as in `make soak SINCE=main`.
+SINCE :=
+SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
 # With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still run, but make prints no line of its own
 # if one of them fails. So the last line of `make test` is always its count. The programs that make starts must not inherit this mode.
 ifeq (,$(findstring n,$(firstword -$(MAKEFLAGS)))$(findstring q,$(firstword -$(MAKEFLAGS)))$(findstring t,$(firstword -$(MAKEFLAGS))))
@@ -14,10 +17,10 @@ RUN := @
 endif
 unexport MAKEFLAGS
 
-.PHONY: help setup demo test-fast test soak bench build generate format lint clean
+.PHONY: help setup demo test-changed test-fast test soak soak-list bench build generate format lint clean
 
 help: ## print this list
-	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-10s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 setup: ## install missing npm packages and Debian packages
 	$(RUN)scripts/setup.sh
@@ -25,14 +28,20 @@ setup: ## install missing npm packages and Debian packages
 demo: ## create and verify a cluster of three control planes and a worker on this machine (Linux, root)
 	$(RUN)scripts/setup.sh && $(TSX) scripts/demo.ts
 
+test-changed: ## check what differs from main, or from SINCE=COMMIT: types, lint, format and the nearest tests
+	$(RUN)scripts/setup.sh willing && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
+
 test-fast: ## run lint, types, layers, dead code, and tests without lab machines
 	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts fast
 
 test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
 	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts test
 
-soak: ## run long tests and measurements, for hours; the figures go to bench/results/
-	$(RUN)scripts/setup.sh && $(TSX) scripts/run-checks.ts soak
+soak: ## run long tests and measurements, for hours; continues where the last run stopped
+	$(RUN)scripts/setup.sh && $(TSX) scripts/soak.ts $(SINCE_FLAG)
+
+soak-list: ## list the long tests that are left, or that have not passed since SINCE=COMMIT
+	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(SINCE_FLAG)
 
 bench: ## measure the start, large plans, and apply against a plain script; the figures go to bench/results/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/bench.ts

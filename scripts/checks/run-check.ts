@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { AppError } from '../../src/errors/app-error.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import type { Check } from './tiers.ts';
+import type { Check, VitestCheck } from './tiers.ts';
 import type { Counts } from './vitest-counts.ts';
 import { vitestCounts } from './vitest-counts.ts';
 
@@ -18,7 +18,7 @@ export interface CheckResult extends Counts {
 export async function runCheck(check: Check, signal: AbortSignal): Promise<CheckResult> {
   const start = performance.now();
   console.log(`[${check.name}] started`);
-  const counts = await ('command' in check ? runCommand(check.name, check.command, signal) : runVitest(check.name, check.vitestProject, signal)).catch(crashed);
+  const counts = await ('command' in check ? runCommand(check.name, check.command, signal) : runVitest(check, signal)).catch(crashed);
   const seconds = (performance.now() - start) / 1000;
   console.log(`[${check.name}] ${counts.failed === 0 ? 'passed' : 'FAILED'} after ${seconds.toFixed(1)} s${counts.why === undefined ? '' : `: ${counts.why}`}`);
   return { ...counts, name: check.name, seconds };
@@ -29,11 +29,14 @@ async function runCommand(name: string, [program, ...args]: readonly [string, ..
   return exitCode === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1, why: `exit code ${exitCode} of ${[program, ...args].join(' ')}` };
 }
 
-async function runVitest(name: string, project: string, signal: AbortSignal): Promise<Counts> {
-  const file = `${REPORTS}/${project}.json`;
+async function runVitest({ name, vitestProject, files = [], env }: VitestCheck, signal: AbortSignal): Promise<Counts> {
+  const file = `${REPORTS}/${name}.json`;
   await mkdir(REPORTS, { recursive: true });
   await rm(file, { force: true });
-  const exitCode = await stream(name, ['node_modules/.bin/vitest', 'run', '--project', project, '--passWithNoTests'], signal, { KUBEWRIGHT_TEST_REPORT: file });
+  const exitCode = await stream(name, ['node_modules/.bin/vitest', 'run', '--project', vitestProject, '--passWithNoTests', ...files], signal, {
+    ...env,
+    KUBEWRIGHT_TEST_REPORT: file,
+  });
   const report = await readFile(file, 'utf8').catch(() => undefined);
   return vitestCounts(report, exitCode);
 }

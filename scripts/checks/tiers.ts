@@ -1,7 +1,16 @@
 import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
+import { soakFiles } from './soak-files.ts';
 
 /** A program whose exit code counts as one test, or a vitest project whose tests are counted one by one. */
-export type Check = { readonly name: string; readonly command: readonly [program: string, ...args: string[]] } | { readonly name: string; readonly vitestProject: string };
+export type Check = { readonly name: string; readonly command: readonly [program: string, ...args: string[]] } | VitestCheck;
+
+export interface VitestCheck {
+  readonly name: string;
+  readonly vitestProject: string;
+  /** Default: all files of the project. */
+  readonly files?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
 
 /** Checks that belong together. Tiers run one after the other, the checks of a tier at most `atOnce` at a time. */
 export interface Tier {
@@ -19,13 +28,15 @@ const bin = (name: string): string => `node_modules/.bin/${name}`;
 const cached = (name: string): string => `node_modules/.cache/${name}`;
 const script = (name: string, ...args: string[]): readonly [string, ...string[]] => [bin('tsx'), `scripts/${name}.ts`, ...args];
 
+const types: Check = { name: 'types', command: [bin('tsc'), '-p', '.'] };
+
 /** The longest checks come first, so that two at a time end early. */
 const fast: Tier = {
   name: 'fast',
   atOnce: 2,
   checks: [
     { name: 'unit', vitestProject: 'unit' },
-    { name: 'types', command: [bin('tsc'), '-p', '.'] },
+    types,
     { name: 'protocol', vitestProject: 'protocol' },
     { name: 'dead code', command: [bin('knip'), '--no-progress', '--cache', '--cache-location', cached('knip')] },
     {
@@ -57,14 +68,14 @@ const readyAll: Tier = {
 const artifacts: Tier = { name: 'artifacts', atOnce: 1, checks: [{ name: 'artifacts', vitestProject: 'artifacts' }] };
 const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2e', vitestProject: 'e2e' }] };
 /**
- * Tests that take too long for `make test` (20 minutes on two processors), or need long runs to show problems:
+ * Tests that take too long for `make test`, or need long runs to show problems:
  * - power cuts of each control plane, and the other moments of a kill
  * - all corruptions of a running cluster (e2e has six), and kubeadm's own leaks
  * - five control planes, and the story of the shared address (docs/story.md)
  * - each kind of action, compared with its own prediction
  * - machines without a network, the other releases of the catalogue, and measurements
  */
-const soak: Tier = { name: 'soak', atOnce: 1, onTheLab: true, checks: [{ name: 'soak', vitestProject: 'soak' }] };
+const soak: Tier = { name: 'soak', atOnce: 1, onTheLab: true, checks: soakFiles() };
 
 /** Every point of the crash sweep, and many cases of the planner's properties. The fast tier takes only a few of them. */
 const sweep: Tier = {
@@ -73,11 +84,32 @@ const sweep: Tier = {
   checks: [{ name: 'sweep', command: ['env', 'KUBEWRIGHT_SWEEP=all', bin('vitest'), 'run', '--project', 'unit', 'src/sim', 'src/planners'] }],
 };
 
-/** The tiers that `make test-fast`, `make test` and `make soak` run. */
+/** The tiers that `make test-fast` and `make test` run. */
 export const suites = {
   fast: [fast],
   test: [fast, ready, artifacts, e2e],
-  soak: [sweep, readyAll, artifacts, soak],
 } as const satisfies Record<string, readonly Tier[]>;
 
 export type SuiteName = keyof typeof suites;
+
+export const soakTiers: readonly Tier[] = [sweep, readyAll, artifacts, soak];
+
+/** The checks of `make test-changed`. Without files, each of these programs would take all files. */
+export function changedTier(files: readonly string[], tests: readonly string[]): Tier {
+  const code = files.filter((path) => /\.(ts|js|mjs)$/.test(path));
+  const isProtocol = (path: string): boolean => path.startsWith('test/protocol/');
+  const over = (paths: readonly string[], check: Check): readonly Check[] => (paths.length === 0 ? [] : [check]);
+  const project = (name: string, paths: readonly string[]): readonly Check[] => over(paths, { name, vitestProject: name, files: paths });
+  const unit = tests.filter((path) => !isProtocol(path));
+  return {
+    name: 'changed',
+    atOnce: 2,
+    checks: [
+      ...project('unit', unit),
+      types,
+      ...project('protocol', tests.filter(isProtocol)),
+      ...over(code, { name: 'lint', command: [bin('oxlint'), '--no-error-on-unmatched-pattern', ...code] }),
+      ...over(files, { name: 'format', command: [bin('oxfmt'), '--check', '--no-error-on-unmatched-pattern', ...files] }),
+    ],
+  };
+}

@@ -31,7 +31,7 @@ describe('the Makefile', () => {
   const make = (...args: readonly string[]): Promise<ProgramResult> =>
     runProgram('sh', ['-c', 'exec make "$@" 2>&1', 'sh', ...args], { cwd: checkout, env: { MAKEFLAGS: undefined, MAKELEVEL: undefined }, expect: 'any' });
 
-  it.each(['demo', 'test', 'test-fast', 'soak', 'lint', 'setup', 'clean'])('only prints what %s would do with -n', async (target) => {
+  it.each(['demo', 'test', 'test-changed', 'test-fast', 'soak', 'soak-list', 'lint', 'setup', 'clean'])('only prints what %s would do with -n', async (target) => {
     const { exitCode, stdout } = await make('-n', target);
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(target === 'clean' ? /^rm -rf / : /^scripts\/setup\.sh/);

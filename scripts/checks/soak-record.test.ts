@@ -1,0 +1,82 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { runProgram } from '../../src/process/run-program.ts';
+import { SoakRecord } from './soak-record.ts';
+
+const NAMES = ['01-cut', '02-kill'];
+let root = '';
+
+const git = (...args: readonly string[]) => runProgram('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root });
+const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
+const pending = async (since?: string) => (await SoakRecord.open(root)).pending(NAMES, since);
+const ends = async (name: string, failed = 0) => (await SoakRecord.open(root)).note({ name, failed, seconds: 1 });
+
+async function commit(code: string): Promise<void> {
+  write('code.ts', code);
+  await git('add', '--all');
+  await git('commit', '--message', code);
+}
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'kubewright-soak-'));
+  await git('init');
+  write('.gitignore', '.test-results/\n');
+  await commit('first');
+});
+
+afterEach(() => rmSync(root, { recursive: true }));
+
+it('continues with what has not passed, and starts again after a finished run', async () => {
+  await ends('01-cut');
+  await ends('02-kill', 1);
+  expect(await pending()).toEqual(['02-kill']);
+  (await SoakRecord.open(root)).finish();
+  expect(await pending()).toEqual(NAMES);
+});
+
+it('starts again after a change of the code, but not of a page', async () => {
+  await ends('01-cut');
+  write('README.md', 'new');
+  expect(await pending()).toEqual(['02-kill']);
+  write('new.ts', 'new');
+  expect(await pending()).toEqual(NAMES);
+});
+
+it('counts passes with the given commit and later ones', async () => {
+  await ends('01-cut');
+  await commit('second');
+  await ends('02-kill');
+  await commit('third');
+  expect([await pending('HEAD~2'), await pending('HEAD~1'), await pending('HEAD')]).toEqual([[], ['01-cut'], NAMES]);
+});
+
+it('forgets a pass after a later failure', async () => {
+  await ends('01-cut');
+  await commit('second');
+  await ends('01-cut', 1);
+  expect(await pending('HEAD~1')).toEqual(NAMES);
+});
+
+it('continues with changes that are not committed, but credits no commit with them', async () => {
+  write('code.ts', 'edited');
+  await ends('01-cut');
+  expect(await pending()).toEqual(['02-kill']);
+  write('code.ts', 'first');
+  expect(await pending('HEAD')).toEqual(NAMES);
+});
+
+it('drops the result of a check during which the code was edited', async () => {
+  const record = await SoakRecord.open(root);
+  write('code.ts', 'edited');
+  await record.note({ name: '01-cut', failed: 0, seconds: 1 });
+  write('code.ts', 'first');
+  expect(await pending('HEAD')).toEqual(NAMES);
+});
+
+it('names a damaged record', async () => {
+  await ends('01-cut');
+  write('bench/results/soak.json', '<<<<<<< HEAD');
+  await expect(pending()).rejects.toThrow('bench/results/soak.json is damaged');
+});
