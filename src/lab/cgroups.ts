@@ -12,18 +12,29 @@ const FREEZE_TIMEOUT_MS = 20_000;
 /** Controllers that a machine with Kubernetes needs on cgroup v2. The parent cgroup must enable them. */
 const V2_CONTROLLERS = ['cpu', 'cpuset', 'io', 'memory', 'pids', 'hugetlb'] as const;
 
+/** The cgroups of a machine. */
+export interface MachineCgroups {
+  /** Its directory in each hierarchy. */
+  readonly directories: readonly string[];
+  /** A cgroup below one of these, for the shell that starts the machine. */
+  readonly launcher: string;
+}
+
 /**
  * Creates the cgroup in every hierarchy and returns the directories. The machine's first process must enter all of them before it becomes systemd-nspawn. Only
  * then does the machine get its own cgroup namespace, so that kubelets do not see each other's pods.
  */
-export async function ensureCgroup(name: string): Promise<readonly string[]> {
+export async function ensureCgroup(name: string): Promise<MachineCgroups> {
   const hierarchies = await readHierarchies();
-  if (hierarchies.length === 0)
+  // In systemd's own hierarchy, the machine sees only the cgroup that systemd-nspawn makes next to the launcher's.
+  const tracking = hierarchies.find(({ version, controllers }) => version === 'v2' || controllers.includes('name=systemd')) ?? hierarchies[0];
+  if (tracking === undefined)
     throw new AppError('lab-unsupported', 'this host has no mounted cgroup hierarchy', {
       hint: 'mount cgroups (every host with systemd has them), or use your own machines',
     });
   if (isUnified(hierarchies)) await Promise.all(hierarchies.map(handDownControllers));
-  return Promise.all(hierarchies.map((hierarchy) => ensureIn(hierarchy, name)));
+  const directories = await Promise.all(hierarchies.map((hierarchy) => ensureIn(hierarchy, name)));
+  return { directories, launcher: await ensureIn(tracking, join(name, 'launcher')) };
 }
 
 async function ensureIn(hierarchy: Hierarchy, name: string): Promise<string> {

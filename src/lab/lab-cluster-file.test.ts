@@ -55,3 +55,9 @@ it('keeps the version a text', () => {
 
 it('proposes no lab that could not be made', () =>
   expect(labClusterFile('t')).rejects.toMatchObject({ code: 'usage', message: '"t" is not a valid name for a lab', hint: expect.stringContaining('2 to 31') }));
+
+it('logs in to an imitated system as the user of its cloud image', () => {
+  const lab: LabState = { ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, system: 'ubuntu-26.04-like' }] };
+  const { spec } = parse(clusterFileOf(lab)) as { spec: { nodes: { ssh?: object }[] } };
+  expect(spec.nodes.map(({ ssh }) => ssh)).toEqual([undefined, { user: 'ubuntu' }]);
+});

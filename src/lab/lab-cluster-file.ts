@@ -2,8 +2,9 @@ import { stringify } from 'yaml';
 import { defaultVersion } from '../catalogue/catalogue.ts';
 import { POD_CIDR, SERVICE_CIDR } from './lab-addresses.ts';
 import { labPaths } from './lab-paths.ts';
-import type { LabState } from './lab-state.ts';
-import { requireLabState } from './lab-state.ts';
+import type { LabMachineState, LabState } from './lab-state.ts';
+import { requireLabState, systemOf } from './lab-state.ts';
+import { describeSystem } from './lab-systems.ts';
 
 /** The text of a cluster file for the lab's machines. Throws `usage` if the lab does not exist. */
 export async function labClusterFile(name: string): Promise<string> {
@@ -23,9 +24,15 @@ export function clusterFileOf(lab: LabState): string {
       network: { plugin: 'flannel', podCIDR: POD_CIDR, serviceCIDR: SERVICE_CIDR },
       ssh: { user: 'root', identityFile, knownHostsFile },
       addons: { metricsServer: { enabled: true } },
-      nodes: lab.machines.map(({ name, address, role }) => ({ name, address, role })),
+      nodes: lab.machines.map((machine) => nodeOf(lab, machine)),
     },
   };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
   return stringify(document, { compat: 'yaml-1.1', lineWidth: 0 });
+}
+
+function nodeOf(lab: LabState, machine: LabMachineState): object {
+  const { name, address, role } = machine;
+  const { user } = describeSystem(systemOf(lab, machine));
+  return { name, address, role, ...(user !== undefined && { ssh: { user } }) };
 }

@@ -7,12 +7,13 @@ import { cgroupName } from './lab-names.ts';
 import type { LabMachineState } from './lab-state.ts';
 import { readLabStates } from './lab-state.ts';
 import { machinePaths } from './lab-paths.ts';
+import { QEMU_PROCESS } from './vm/qemu.ts';
 
 /** The current state of a lab machine. */
 export interface LabMachine extends MachineRef {
   readonly address: string;
   readonly role: LabRole;
-  /** PID of the machine's init on this host, or undefined if it has none. */
+  /** PID of the machine's init on this host, or of its QEMU, or undefined if it has none. */
   readonly pid: number | undefined;
   /** `running` as soon as the machine has any process. */
   readonly state: 'running' | 'stopped';
@@ -24,13 +25,15 @@ export interface MachineProcesses {
   /** systemd-nspawn itself. */
   readonly supervisor: number | undefined;
   readonly init: number | undefined;
+  /** QEMU, which is the only process of a virtual machine. */
+  readonly qemu: number | undefined;
 }
 
 const CONSOLE_LINES = 20;
 
 export async function observeMachine(lab: string, machine: LabMachineState): Promise<LabMachine> {
-  const { all, init } = await machineProcesses({ lab, name: machine.name });
-  return { lab, ...machine, pid: init, state: all.length > 0 ? 'running' : 'stopped' };
+  const { all, init, qemu } = await machineProcesses({ lab, name: machine.name });
+  return { lab, ...machine, pid: init ?? qemu, state: all.length > 0 ? 'running' : 'stopped' };
 }
 
 /** Processes of the machine, found only by its cgroup. */
@@ -41,6 +44,7 @@ export async function machineProcesses(machine: MachineRef): Promise<MachineProc
     all,
     supervisor: statuses.find((status) => status.name === 'systemd-nspawn' && status.innerPids.length === 0)?.pid,
     init: statuses.find((status) => status.innerPids.join() === '1')?.pid,
+    qemu: statuses.find((status) => status.name === QEMU_PROCESS && status.innerPids.length === 0)?.pid,
   };
 }
 

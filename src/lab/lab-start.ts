@@ -17,6 +17,8 @@ import { sshAnswers } from './ssh-banner.ts';
 import { waitUntil } from './wait-until.ts';
 
 const START_TIMEOUT_MS = 120_000;
+/** An emulated machine boots in about a minute, if it has a processor for itself. */
+const VM_START_TIMEOUT_MS = 600_000;
 const MACHINES_AT_ONCE = 8;
 
 /** Starts a stopped machine and waits until its sshd answers. Does nothing if it already runs. */
@@ -32,26 +34,27 @@ export async function labStart(machine: MachineRef, run: LabRun): Promise<LabMac
 
 /** Starts the named machines at the same time and waits for their sshd. The caller must hold the lab's lock. */
 export async function startMachines(lab: LabState, names: readonly string[], run: LabRun): Promise<readonly LabMachine[]> {
+  const machines = lab.machines.filter((machine) => names.includes(machine.name));
+  if (machines.some(({ isVm }) => isVm)) await requireLabHost({ isVm: true });
   for (const rootfs of new Set(names.map((name) => rootfsOf(lab, name)))) await requireRootfs(lab.name, rootfs);
   if (!(await ensureBridge(lab)))
     throw new AppError('lab-failed', `another lab now uses the bridge of lab ${lab.name}`, { hint: `remove the lab with: kubewright lab down --name ${lab.name}` });
   const limit = pLimit(MACHINES_AT_ONCE);
-  const machines = lab.machines.filter((machine) => names.includes(machine.name));
   return Promise.all(machines.map((machine) => limit(() => startAndWait(lab, machine, run))));
 }
 
-async function startAndWait(lab: LabState, machine: LabMachineState, { signal, onProgress }: LabRun): Promise<LabMachine> {
+async function startAndWait(lab: LabState, machine: LabMachineState, run: LabRun): Promise<LabMachine> {
+  const { signal, onProgress } = run;
   const ref = { lab: lab.name, name: machine.name };
   const wasRunning = (await machineProcesses(ref)).all.length > 0;
-  if (!wasRunning) onProgress?.({ machine: machine.name, message: 'starting' });
   if (wasRunning) {
     // A killed `lab save` may have left the machine paused.
     await setFrozen(cgroupName(ref), false, signal);
     await attachLink(linkName(lab.index, machine.name), bridgeName(lab.index));
-  } else await startMachine(lab, machine.name);
+  } else await startMachine(lab, machine, run);
   await waitUntil(() => answersOrFails(ref, machine.address), {
     what: `the SSH server of ${machine.name} to answer`,
-    deadlineMs: START_TIMEOUT_MS,
+    deadlineMs: machine.isVm === true ? VM_START_TIMEOUT_MS : START_TIMEOUT_MS,
     signal,
     details: () => consoleTail(ref),
   });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import type { LabRole } from './lab-names.ts';
 import { checkLabName } from './lab-names.ts';
+import type { LabSystem } from './lab-systems.ts';
 import { labPaths, labsDirectory } from './lab-paths.ts';
 
 export interface LabMachineState {
@@ -11,6 +12,9 @@ export interface LabMachineState {
   readonly address: string;
   /** The root filesystem of this machine, if it differs from that of the lab. */
   readonly rootfs?: string;
+  /** Missing in labs of kubewright 0.1.0. Use `systemOf`. */
+  readonly system?: LabSystem;
+  readonly isVm?: true;
 }
 
 /** The contents of `lab.json`. It describes the lab, but not whether it runs. */
@@ -21,6 +25,10 @@ export interface LabState {
   readonly subnet: string;
   /** The root filesystem of its machines. A lab keeps the one with which it was created. */
   readonly rootfs: string;
+  /** The system in that root filesystem. Missing in labs of kubewright 0.1.0. Use `systemOf`. */
+  readonly system?: LabSystem;
+  /** Whether that root filesystem is for virtual machines. */
+  readonly isVm?: true;
   readonly machines: readonly LabMachineState[];
 }
 
@@ -78,4 +86,9 @@ export function isMissing(cause: unknown): boolean {
 /** The root filesystem of a machine. */
 export function rootfsOf(lab: LabState, name: string): string {
   return lab.machines.find((machine) => machine.name === name)?.rootfs ?? lab.rootfs;
+}
+
+/** The system of a machine, or of the lab's own root filesystem. If the state does not name it, it is a Debian, and the path shows which. */
+export function systemOf(lab: LabState, { system, rootfs = lab.rootfs }: Pick<LabMachineState, 'system' | 'rootfs'> = lab): LabSystem {
+  return system ?? (rootfs.includes('/lab-rootfs-trixie-') ? 'debian-13' : 'debian-12');
 }

@@ -1,12 +1,45 @@
-/** Systems that lab machines may have, by the name of Debian's release. */
-const suites = { 'debian-12': 'bookworm', 'debian-13': 'trixie' } as const;
+import type { NetworkFiles } from './systems/network-files.ts';
+import { netplanFiles, networkdFiles, networkManagerFiles } from './systems/network-files.ts';
+import { ROCKY_USER, rockyLike } from './systems/rocky-like.ts';
+import type { Traits } from './systems/traits.ts';
+import { UBUNTU_USER, ubuntuLike } from './systems/ubuntu-like.ts';
 
-export type LabSystem = keyof typeof suites;
-export type Suite = (typeof suites)[LabSystem];
+/** The name of Debian's release. */
+export type Suite = 'bookworm' | 'trixie';
 
-export const labSystems = ['debian-12', 'debian-13'] as const satisfies readonly LabSystem[];
+/** A system that lab machines may have. All are built from Debian's packages. */
+export interface SystemDescription {
+  readonly suite: Suite;
+  readonly networkFiles: NetworkFiles;
+  readonly hasAppArmor: boolean;
+  /** Only for a system that imitates another distribution. */
+  readonly traits?: Traits;
+  /** The user in the cluster file, if it is not root. */
+  readonly user?: string;
+  /** Whether a firewall runs that admits only SSH. */
+  readonly hasFirewall?: boolean;
+}
+
+const debian = { networkFiles: networkdFiles, hasAppArmor: true } as const;
+const ubuntu = { networkFiles: netplanFiles, hasAppArmor: true, user: UBUNTU_USER } as const;
+const rocky = { networkFiles: networkManagerFiles, hasAppArmor: false, user: ROCKY_USER, hasFirewall: true } as const;
+
+/** An imitation uses the release of Debian whose systemd is closest to that of the original. */
+const systems = {
+  'debian-12': { ...debian, suite: 'bookworm' },
+  'debian-13': { ...debian, suite: 'trixie' },
+  'ubuntu-22.04-like': { ...ubuntu, suite: 'bookworm', traits: ubuntuLike('22.04') },
+  'ubuntu-24.04-like': { ...ubuntu, suite: 'trixie', traits: ubuntuLike('24.04') },
+  'ubuntu-26.04-like': { ...ubuntu, suite: 'trixie', traits: ubuntuLike('26.04') },
+  'rocky-9-like': { ...rocky, suite: 'bookworm', traits: rockyLike('9') },
+  'rocky-10-like': { ...rocky, suite: 'trixie', traits: rockyLike('10') },
+} as const satisfies Readonly<Record<string, SystemDescription>>;
+
+export type LabSystem = keyof typeof systems;
+
+export const labSystems = Object.keys(systems) as readonly LabSystem[];
 export const DEFAULT_SYSTEM: LabSystem = 'debian-12';
 
-export function suiteOf(system: LabSystem): Suite {
-  return suites[system];
+export function describeSystem(system: LabSystem): SystemDescription {
+  return systems[system];
 }

@@ -13,7 +13,7 @@ import { startMachines } from './lab-start.ts';
 import type { LabState } from './lab-state.ts';
 import type { LabSystem } from './lab-systems.ts';
 import { DEFAULT_SYSTEM } from './lab-systems.ts';
-import { readLabState, readLabStates, writeLabState } from './lab-state.ts';
+import { readLabState, readLabStates, systemOf, writeLabState } from './lab-state.ts';
 import type { LabMachine } from './lab-machine.ts';
 import { ensureLabKey, ensureMachineFiles, writeKnownHosts } from './machine-files.ts';
 import { checkMountablePath } from './mounts.ts';
@@ -26,6 +26,8 @@ export interface LabRequest {
   readonly workers: number;
   /** System of new machines. Default: that of the lab, or Debian 12. */
   readonly system?: LabSystem | undefined;
+  /** New machines are virtual machines, not containers. */
+  readonly isVm?: boolean | undefined;
   /** An IPv4 /24. Default: the first demo range that nothing on this host uses. */
   readonly subnet?: string | undefined;
 }
@@ -39,13 +41,13 @@ const OVERLAYFS_MAGIC = 0x794c7630;
  */
 export async function labUp(request: LabRequest, run: LabRun): Promise<readonly LabMachine[]> {
   checkRequest(request);
-  await requireLabHost();
+  await requireLabHost({ isVm: request.isVm });
   await checkStorage(request.name);
   return withLabLock(request.name, run, async () => {
     const lab = await ensureState(request, run);
     await raiseKernelLimits(run);
     await ensureLabKey(lab.name);
-    for (const machine of lab.machines) await ensureMachineFiles(lab, machine);
+    for (const machine of lab.machines) await ensureMachineFiles(lab, machine, run);
     await writeKnownHosts(lab);
     return startMachines(
       lab,
@@ -81,14 +83,15 @@ async function ensureState(request: LabRequest, run: LabRun): Promise<LabState> 
     throw new AppError('refused', `lab ${known.name} has range ${known.subnet}, not ${request.subnet}`, {
       hint: `remove --subnet, or delete the lab with: kubewright lab down --name ${known.name}`,
     });
-  const lab = withMachines(known ?? (await newState(request, run)), request, request.system && (await ensureRootfs(request.system, run)));
+  const lab = await withMachines(known ?? (await newState(request, run)), request, run);
   await writeLabState(lab);
   return lab;
 }
 
 async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   await refuseForeignRemains(request.name);
-  const rootfs = await ensureRootfs(request.system ?? DEFAULT_SYSTEM, run);
+  const { system = DEFAULT_SYSTEM, isVm = false } = request;
+  const rootfs = await ensureRootfs({ system, isVm }, run);
   checkMountablePath(rootfs);
   const others = await readLabStates();
   const taken = [...others.map((other) => other.subnet), ...(await hostRanges())];
@@ -98,7 +101,7 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   for (let index = 0; index <= MAX_LAB_INDEX; index += 1) {
     const subnet = request.subnet ?? chooseSubnet(index, taken);
     if (subnet === undefined || usedIndexes.has(index) || usedBridges.has(bridgeName(index))) continue;
-    const lab: LabState = { name: request.name, index, subnet, rootfs, machines: [] };
+    const lab: LabState = { name: request.name, index, subnet, rootfs, system, ...(isVm && { isVm }), machines: [] };
     await writeLabState(lab);
     if (await ensureBridge(lab)) return lab;
   }
@@ -118,14 +121,16 @@ async function refuseForeignRemains(name: string): Promise<void> {
   });
 }
 
-function withMachines(lab: LabState, { controlPlanes, workers }: LabRequest, rootfs = lab.rootfs): LabState {
+async function withMachines(lab: LabState, request: LabRequest, run: LabRun): Promise<LabState> {
+  const { system = systemOf(lab), isVm = false } = request;
   const present = new Set(lab.machines.map((machine) => machine.name));
-  const added = machineNames(controlPlanes, workers).filter((machine) => !present.has(machine.name));
-  return {
-    ...lab,
-    machines: [
-      ...lab.machines,
-      ...added.map((machine) => ({ name: machine.name, role: machine.role, address: addressOf(lab.subnet, machine), ...(rootfs !== lab.rootfs && { rootfs }) })),
-    ],
-  };
+  const added = machineNames(request.controlPlanes, request.workers).filter((machine) => !present.has(machine.name));
+  if (added.length === 0) {
+    if (isVm || request.system !== undefined) run.onProgress?.({ message: 'no machine is new, and --os and --vm apply only to new machines' });
+    return lab;
+  }
+  const isLikeLab = request.system === undefined && isVm === (lab.isVm ?? false);
+  const rootfs = isLikeLab ? lab.rootfs : await ensureRootfs({ system, isVm }, run);
+  const kind = { ...(rootfs !== lab.rootfs && { rootfs }), system, ...(isVm && { isVm }) };
+  return { ...lab, machines: [...lab.machines, ...added.map((machine) => ({ name: machine.name, role: machine.role, address: addressOf(lab.subnet, machine), ...kind }))] };
 }

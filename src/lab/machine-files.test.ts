@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { LabMachineState, LabState } from './lab-state.ts';
 import { identityFiles } from './machine-files.ts';
 
+const LAB: LabState = { name: 'demo', index: 3, subnet: '10.88.3.0/24', rootfs: '/cache/rootfs', machines: [] };
+const MACHINE: LabMachineState = { name: 'cp-1', role: 'control-plane', address: '10.88.3.11' };
+
 it('makes a machine itself: name, hosts, resolver and network', () => {
-  expect(identityFiles('10.88.3.0/24', { name: 'cp-1', address: '10.88.3.11' })).toMatchInlineSnapshot(`
+  expect(identityFiles(LAB, MACHINE)).toMatchInlineSnapshot(`
     {
       "etc/hostname": "cp-1
     ",
@@ -22,4 +27,15 @@ it('makes a machine itself: name, hosts, resolver and network', () => {
     ",
     }
   `);
+});
+
+it('leaves resolv.conf to the resolver of an imitated system', () => {
+  expect(Object.keys(identityFiles(LAB, { ...MACHINE, system: 'rocky-9-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/NetworkManager/system-connections/host0.nmconnection']);
+  expect(Object.keys(identityFiles(LAB, { ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/netplan/50-cloud-init.yaml']);
+});
+
+it('gives a virtual machine swap, and the address on its own kind of link', () => {
+  const files = identityFiles(LAB, { ...MACHINE, system: 'ubuntu-24.04-like', isVm: true });
+  expect(files['etc/fstab']).toMatch(/ none swap /);
+  expect(parse(files['etc/netplan/50-cloud-init.yaml']!)).toMatchObject({ network: { ethernets: { eth0: { addresses: ['10.88.3.11/24'] } } } });
 });

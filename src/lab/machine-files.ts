@@ -1,9 +1,17 @@
-import { access, chmod, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { access, chmod, chown, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { runProgram } from '../process/run-program.ts';
 import { gatewayOf } from './lab-addresses.ts';
 import type { LabMachineState, LabState } from './lab-state.ts';
 import { labPaths, machinePaths, machinePathsIn } from './lab-paths.ts';
+import type { LabRun } from './lab-lock.ts';
+import { rootfsOf, systemOf } from './lab-state.ts';
+import { describeSystem } from './lab-systems.ts';
+import { unmountUnder } from './mounts.ts';
+import { isPrivate } from './systems/network-files.ts';
+import { USER_ID } from './systems/traits.ts';
+import { VM_DEVICE } from './vm/vm-command.ts';
+import { makeDisks, VM_FSTAB } from './vm/vm-disks.ts';
 
 /** Directories outside the overlay, because the kernel does not allow the containers' overlays on top of another overlay. */
 export const DATA_DIRECTORIES = ['containerd', 'kubelet', 'etcd'] as const;
@@ -20,34 +28,45 @@ export async function ensureLabKey(lab: string): Promise<void> {
 /**
  * Creates the machine's directory if it does not exist. It has the files that differ from the shared root filesystem. An existing directory is always complete.
  */
-export async function ensureMachineFiles(lab: LabState, machine: LabMachineState): Promise<void> {
+export async function ensureMachineFiles(lab: LabState, machine: LabMachineState, { signal, onProgress }: LabRun): Promise<void> {
   const { directory } = machinePaths(lab.name, machine.name);
   if (await exists(directory)) return;
-  const draft = `${directory}.new`;
-  await rm(draft, { recursive: true, force: true });
-  const { upper, data } = machinePathsIn(draft);
+  const draft = machinePathsIn(`${directory}.new`);
+  // A killed run may have left the root of a virtual machine mounted.
+  await unmountUnder(draft.directory);
+  await rm(draft.directory, { recursive: true, force: true });
+  const { upper, data } = draft;
   for (const name of DATA_DIRECTORIES) await makeDirectory(join(data, name), 0o755);
   await makeDirectory(upper, 0o755);
+  for (const [path, content] of Object.entries(identityFiles(lab, machine))) await writeInto(upper, path, content, isPrivate(path) ? 0o600 : 0o644);
   const authorizedKeys = await readFile(`${labPaths(lab.name).identityFile}.pub`, 'utf8');
-  for (const [path, content] of Object.entries(identityFiles(lab.subnet, machine))) await writeInto(upper, path, content, 0o644);
-  await makeDirectory(join(upper, 'root'), 0o700);
-  await makeDirectory(join(upper, 'root/.ssh'), 0o700);
-  await writeInto(upper, 'root/.ssh/authorized_keys', authorizedKeys, 0o600);
+  await makeHome(join(upper, 'root'), 0, authorizedKeys);
+  const { user } = describeSystem(systemOf(lab, machine));
+  if (user !== undefined) {
+    await makeDirectory(join(upper, 'home'), 0o755);
+    await makeHome(join(upper, 'home', user), USER_ID, authorizedKeys);
+  }
   await makeDirectory(join(upper, dirname(HOST_KEY)), 0o755);
   await makeKey(join(upper, HOST_KEY), `root@${machine.name}`);
-  await rename(draft, directory);
+  if (machine.isVm === true) {
+    onProgress?.({ machine: machine.name, message: 'making its disks' });
+    await makeDisks(rootfsOf(lab, machine.name), draft, signal);
+  }
+  await rename(draft.directory, directory);
 }
 
 /** Text files that differ between machines. */
-export function identityFiles(subnet: string, { name, address }: Pick<LabMachineState, 'name' | 'address'>): Readonly<Record<string, string>> {
-  const gateway = gatewayOf(subnet);
-  return {
-    'etc/hostname': `${name}\n`,
-    'etc/hosts': `127.0.0.1 localhost\n127.0.1.1 ${name}\n`,
-    // No name server runs there, and the host rejects the request at once. So names outside the cluster fail immediately.
-    'etc/resolv.conf': `nameserver ${gateway}\n`,
-    'etc/systemd/network/10-host0.network': `[Match]\nName=host0\n\n[Network]\nAddress=${address}/24\nGateway=${gateway}\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n`,
-  };
+export function identityFiles(lab: LabState, machine: LabMachineState): Readonly<Record<string, string>> {
+  const { name, address, isVm = false } = machine;
+  const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway: gatewayOf(lab.subnet) };
+  return { 'etc/hostname': `${name}\n`, ...describeSystem(systemOf(lab, machine)).networkFiles(name, link), ...(isVm && { 'etc/fstab': VM_FSTAB }) };
+}
+
+async function makeHome(home: string, owner: number, authorizedKeys: string): Promise<void> {
+  await makeDirectory(home, 0o700);
+  await makeDirectory(join(home, '.ssh'), 0o700);
+  await writeInto(home, '.ssh/authorized_keys', authorizedKeys, 0o600);
+  for (const path of ['', '.ssh', '.ssh/authorized_keys']) await chown(join(home, path), owner, owner);
 }
 
 /** Writes the lab's known_hosts. All host keys are known before the first connection, so none is accepted without a check. */

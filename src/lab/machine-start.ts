@@ -1,35 +1,42 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { access, open } from 'node:fs/promises';
-import { join } from 'node:path';
-import { isUnified, readHierarchies } from './cgroup-hierarchies.ts';
+import { open } from 'node:fs/promises';
 import { ensureCgroup, removeCgroup } from './cgroups.ts';
-import { bridgeName, cgroupName, linkName, nspawnName } from './lab-names.ts';
+import type { LabRun } from './lab-lock.ts';
+import { cgroupName, linkName } from './lab-names.ts';
 import { machinePaths } from './lab-paths.ts';
-import type { LabState } from './lab-state.ts';
+import type { LabMachineState, LabState } from './lab-state.ts';
 import { rootfsOf } from './lab-state.ts';
-import { DATA_DIRECTORIES } from './machine-files.ts';
-import { mountRoot } from './mounts.ts';
+import { launcherScript } from './launcher-script.ts';
 import { removeLink } from './network.ts';
-
-/** Enters the cgroups in its first arguments, and then runs the program after them. */
-const LAUNCHER = 'n=$1; shift; while [ "$n" -gt 0 ]; do echo $$ > "$1/cgroup.procs" || exit 1; shift; n=$((n-1)); done; exec "$@"';
-const HOST_DEVICES = ['/dev/fuse', '/dev/kmsg'] as const;
+import { prepareContainer } from './nspawn-command.ts';
+import { chooseAccelerator } from './vm/choose-accelerator.ts';
+import { prepareVm } from './vm/vm-command.ts';
 
 /** Starts a stopped machine. It continues after this process has ended, because it has its own session and cgroups, and its console is a file. */
-export async function startMachine(lab: LabState, machine: string): Promise<void> {
-  const ref = { lab: lab.name, name: machine };
-  await removeCgroup(cgroupName(ref));
-  await removeLink(linkName(lab.index, machine));
-  await mountRoot(rootfsOf(lab, machine), machinePaths(lab.name, machine));
-  const cgroups = await ensureCgroup(cgroupName(ref));
-  await launch(machinePaths(lab.name, machine).consoleLog, [String(cgroups.length), ...cgroups, 'systemd-nspawn', ...(await nspawnArguments(lab, machine))]);
+export async function startMachine(lab: LabState, machine: LabMachineState, run: LabRun): Promise<void> {
+  const cgroup = cgroupName({ lab: lab.name, name: machine.name });
+  const link = linkName(lab.index, machine.name);
+  await removeCgroup(cgroup);
+  await removeLink(link);
+  const argv = await prepare(lab, machine, run);
+  await launch(machinePaths(lab.name, machine.name).consoleLog, launcherScript(await ensureCgroup(cgroup), link), argv);
 }
 
-async function launch(consoleLog: string, args: readonly string[]): Promise<void> {
+async function prepare(lab: LabState, machine: LabMachineState, { signal, onProgress }: LabRun): Promise<readonly string[]> {
+  if (machine.isVm !== true) {
+    onProgress?.({ machine: machine.name, message: 'starting' });
+    return prepareContainer(lab, machine.name);
+  }
+  const accelerator = await chooseAccelerator(rootfsOf(lab, machine.name), signal);
+  onProgress?.({ machine: machine.name, message: accelerator === 'kvm' ? 'starting with KVM' : 'starting under emulation, which is slow, because KVM does not work on this host' });
+  return prepareVm(lab, machine, accelerator);
+}
+
+async function launch(consoleLog: string, script: string, argv: readonly string[]): Promise<void> {
   const log = await open(consoleLog, 'a');
   try {
-    const child = spawn('/bin/sh', ['-c', LAUNCHER, 'sh', ...args], { detached: true, cwd: '/', stdio: ['ignore', log.fd, log.fd], env: launchEnvironment() });
+    const child = spawn('/bin/sh', ['-c', script, 'sh', ...argv], { detached: true, cwd: '/', stdio: ['ignore', log.fd, log.fd], env: launchEnvironment() });
     await once(child, 'spawn');
     child.unref();
   } finally {
@@ -41,33 +48,4 @@ async function launch(consoleLog: string, args: readonly string[]): Promise<void
 function launchEnvironment(): NodeJS.ProcessEnv {
   // Makes /proc/sys writable in the machine, because preparing a node changes kernel settings.
   return { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', LANG: 'C.UTF-8', SYSTEMD_NSPAWN_API_VFS_WRITABLE: '1' };
-}
-
-async function nspawnArguments(lab: LabState, machine: string): Promise<readonly string[]> {
-  const { root, data } = machinePaths(lab.name, machine);
-  return [
-    // The machine gets its own terminal. On a pipe, systemd prints nothing, and the console log would be empty.
-    ...['--quiet', '--settings=no', '--boot', '--console=read-only', `--directory=${root}`],
-    ...[`--machine=${nspawnName(lab.index, machine)}`, `--hostname=${machine}`, `--network-bridge=${bridgeName(lab.index)}`],
-    // Does not use the host's service manager, so that the machine stays in its cgroups.
-    ...['--register=no', '--keep-unit', '--link-journal=no', '--resolv-conf=off', '--timezone=off'],
-    // A node's container runtime needs the rights of a whole machine.
-    ...['--capability=all', '--system-call-filter=@known'],
-    // systemd 256 and later run on cgroup v1 only with this setting.
-    ...(isUnified(await readHierarchies()) ? [] : ['--setenv=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1']),
-    ...(await presentDevices()).map((device) => `--bind=${device}`),
-    ...DATA_DIRECTORIES.map((name) => `--bind=${join(data, name)}:/var/lib/${name}`),
-  ];
-}
-
-async function presentDevices(): Promise<readonly string[]> {
-  const present = await Promise.all(
-    HOST_DEVICES.map((device) =>
-      access(device).then(
-        () => [device],
-        () => [],
-      ),
-    ),
-  );
-  return present.flat();
 }

@@ -1,9 +1,12 @@
 import type { MachineRef } from './lab-names.ts';
 import { consoleTail, machineProcesses } from './lab-machine.ts';
+import { machinePaths } from './lab-paths.ts';
 import { clearMachine } from './machine-cut.ts';
+import { pressPowerButton } from './vm/vm-monitor.ts';
 import { waitUntil } from './wait-until.ts';
 
-const STOP_TIMEOUT_MS = 120_000;
+/** Long enough for an emulated machine that has to finish its start first. */
+const STOP_TIMEOUT_MS = 300_000;
 const SIGRTMIN = 34;
 /** Starts poweroff.target (systemd(1)). */
 const POWER_OFF_SIGNAL = SIGRTMIN + 4;
@@ -13,10 +16,11 @@ const ASK_AGAIN_MS = 3000;
 export async function stopMachine(machine: MachineRef, signal?: AbortSignal): Promise<void> {
   let askedAt = -Infinity;
   const hasEnded = async (): Promise<boolean> => {
-    const { all, init } = await machineProcesses(machine);
-    // Sends the signal again, because an init that has just started ignores it.
-    if (init !== undefined && performance.now() - askedAt > ASK_AGAIN_MS) {
-      askPowerOff(init);
+    const { all, init, qemu } = await machineProcesses(machine);
+    // Asks again, because a machine that has just started ignores it.
+    if ((init ?? qemu) !== undefined && performance.now() - askedAt > ASK_AGAIN_MS) {
+      if (init === undefined) await pressPowerButton(machinePaths(machine.lab, machine.name));
+      else askPowerOff(init);
       askedAt = performance.now();
     }
     return all.length === 0;

@@ -13,7 +13,8 @@ export async function rootfsInUse(cacheRoot: string): Promise<readonly string[]>
   const ofLabs = (await readLabStates()).flatMap(({ rootfs, machines }) =>
     [rootfs, ...machines.flatMap((machine) => machine.rootfs ?? [])].flatMap((path) => idUnder(entries, path)),
   );
-  return [...labSystems.map(rootfsId), ...ofLabs, ...(await mountedIds(entries))];
+  const current = labSystems.flatMap((system) => [false, true].map((isVm) => rootfsId({ system, isVm })));
+  return [...current, ...ofLabs, ...(await mountedIds(entries))];
 }
 
 /** Finds root filesystems of other users' labs in the layers of mounted overlays. */

@@ -3,13 +3,18 @@ import { dirname, join } from 'node:path';
 import { ensureEntry } from '../artifacts/cache.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
+import { command } from '../shell/quote.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import { hostDebianSources } from './debian-sources.ts';
 import type { LabRun } from './lab-lock.ts';
-import type { LabSystem, Suite } from './lab-systems.ts';
-import { DEFAULT_SYSTEM, suiteOf } from './lab-systems.ts';
+import type { LabSystem } from './lab-systems.ts';
+import { DEFAULT_SYSTEM, describeSystem } from './lab-systems.ts';
+import type { RootfsFile } from './rootfs-files.ts';
 import { PREPARE_SCRIPT_FILE, PREPARE_UNIT_NAME, ROOTFS_FILES } from './rootfs-files.ts';
+import type { Traits } from './systems/traits.ts';
+import { REPOSITORY } from './systems/traits.ts';
+import { vmTraits } from './vm/vm-traits.ts';
 
 /** Includes udev. Without it, networkd waits forever, because /sys is writable in the machines. */
 const PACKAGES = [
@@ -29,53 +34,79 @@ const OPTIONS = ['--variant=minbase', '--quiet'] as const;
 const CONFINED = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--mount', '--propagation', 'private', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
 /** dpkg needs root's programs, which are not in the path of `su`. */
 const BUILD_ENVIRONMENT = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` } as const;
+const SCRIPT_ENVIRONMENT = ['PATH=/usr/sbin:/usr/bin', 'HOME=/root', 'LC_ALL=C.UTF-8', 'SYSTEMD_OFFLINE=1'] as const;
+const SCRIPT_START = 'umask 022\nmount -t proc proc /proc';
 const DIGEST_LENGTH = 12;
 const DETAIL_LINES = 20;
 
+/** Which root filesystem a machine needs. */
+export interface RootfsChoice {
+  readonly system: LabSystem;
+  readonly isVm: boolean;
+}
+
 /** The id contains a digest of the recipe, so that each recipe has its own cache entry. */
-export function rootfsId(system: LabSystem = DEFAULT_SYSTEM): string {
-  const suite = suiteOf(system);
-  const recipe = { SUITE: suite, PACKAGES, REMOVED, ENABLED_UNITS, DISABLED_UNITS, OPTIONS, ROOTFS_FILES, PREPARE_SCRIPT_FILE };
-  return `lab-rootfs-${suite}-${sha256(canonicalJson(recipe)).slice(0, DIGEST_LENGTH)}`;
+export function rootfsId(choice: RootfsChoice = { system: DEFAULT_SYSTEM, isVm: false }): string {
+  const { suite, traits } = describeSystem(choice.system);
+  const added = traitsOf(choice);
+  const recipe = { SUITE: suite, PACKAGES, REMOVED, ENABLED_UNITS, DISABLED_UNITS, OPTIONS, ROOTFS_FILES, PREPARE_SCRIPT_FILE, ...(added.length > 0 && { added }) };
+  return `lab-rootfs-${traits ? choice.system : suite}${choice.isVm ? '-vm' : ''}-${sha256(canonicalJson(recipe)).slice(0, DIGEST_LENGTH)}`;
+}
+
+function traitsOf({ system, isVm }: RootfsChoice): readonly Traits[] {
+  const description = describeSystem(system);
+  return [...(isVm ? [vmTraits(description)] : []), ...(description.traits ? [description.traits] : [])];
 }
 
 /** The directory of the root filesystem that all machines share. It is built if the cache does not have it. Nothing may ever write to it. */
-export async function ensureRootfs(system: LabSystem, { signal, onProgress }: LabRun): Promise<string> {
+export async function ensureRootfs(choice: RootfsChoice, { signal, onProgress }: LabRun): Promise<string> {
   const tell = (message: string): void => onProgress?.({ message });
-  const entry = await ensureEntry(
-    { id: rootfsId(system), make: (directory) => makeRootfs(join(directory, 'rootfs'), { suite: suiteOf(system), signal, tell }) },
-    { signal, onProgress: tell },
-  );
-  return join(entry, 'rootfs');
+  const make = async (directory: string): Promise<void> => {
+    tell(`building the root filesystem of ${choice.system}${choice.isVm ? ' with a kernel' : ''} (a minute or two)`);
+    await makeRootfs(join(directory, 'rootfs'), choice, signal);
+  };
+  return join(await ensureEntry({ id: rootfsId(choice), make }, { signal, onProgress: tell }), 'rootfs');
 }
 
-interface Making {
-  readonly suite: Suite;
-  readonly signal: AbortSignal;
-  readonly tell: (message: string) => void;
-}
-
-async function makeRootfs(directory: string, { suite, signal, tell }: Making): Promise<void> {
-  tell(`building the root filesystem of the machines, Debian ${suite} (about a minute)`);
+async function makeRootfs(directory: string, choice: RootfsChoice, signal: AbortSignal): Promise<void> {
+  const { suite } = describeSystem(choice.system);
+  const added = traitsOf(choice);
   const sources = await hostDebianSources(suite, signal);
-  const include = `--include=${PACKAGES.join(',')}`;
+  await runConfined(['mmdebstrap', ...OPTIONS, ...packageOptions(added), suite, directory, ...(sources === '' ? [] : ['-'])], sources, signal);
+  await finishRootfs(directory, signal);
+  for (const { files, script } of added) {
+    await writeFiles(directory, files);
+    await runConfined(['chroot', directory, '/usr/bin/env', '-i', ...SCRIPT_ENVIRONMENT, '/bin/sh', '-ec', `${SCRIPT_START}\n${script}`], '', signal);
+  }
+}
+
+function packageOptions(added: readonly Traits[]): readonly string[] {
+  const left = new Set(added.flatMap(({ without = [] }) => without));
+  const packages = [...PACKAGES.filter((name) => !left.has(name)), ...added.flatMap((traits) => traits.packages)];
+  const downloaded = added.flatMap((traits) => traits.downloaded ?? []);
+  // A hook gets the directory as $1. With this configuration, apt of this host works on that directory.
+  const download = `APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get install --quiet --yes --download-only -o APT::Sandbox::User=root -o "Dir::Cache::archives=$1${REPOSITORY}"`;
+  const hook = `--customize-hook=mkdir -p "$1${REPOSITORY}/partial" && ${download} ${command(...downloaded)}`;
+  return [`--include=${packages.join(',')}`, ...(downloaded.length > 0 ? [hook] : [])];
+}
+
+async function runConfined(argv: readonly string[], stdin: string, signal: AbortSignal): Promise<void> {
   const [program, ...confinement] = CONFINED;
-  await runProgram(program, [...confinement, 'mmdebstrap', ...OPTIONS, include, suite, directory, ...(sources === '' ? [] : ['-'])], {
-    stdin: sources,
-    signal,
-    env: BUILD_ENVIRONMENT,
-  }).catch((cause: unknown) => {
+  await runProgram(program, [...confinement, ...argv], { stdin, signal, env: BUILD_ENVIRONMENT }).catch((cause: unknown) => {
     throw explained(cause);
   });
-  await finishRootfs(directory, signal);
+}
+
+async function writeFiles(directory: string, files: readonly RootfsFile[]): Promise<void> {
+  for (const { path, content } of files) {
+    await mkdir(dirname(join(directory, path)), { recursive: true });
+    await writeFile(join(directory, path), content, { mode: 0o644 });
+  }
 }
 
 async function finishRootfs(directory: string, signal: AbortSignal): Promise<void> {
   for (const path of REMOVED) await rm(join(directory, path), { force: true });
-  for (const { path, content } of [...ROOTFS_FILES, PREPARE_SCRIPT_FILE]) {
-    await mkdir(dirname(join(directory, path)), { recursive: true });
-    await writeFile(join(directory, path), content, { mode: 0o644 });
-  }
+  await writeFiles(directory, [...ROOTFS_FILES, PREPARE_SCRIPT_FILE]);
   await chmod(join(directory, PREPARE_SCRIPT_FILE.path), 0o755);
   await removeHostKeys(directory, signal);
   await runProgram('systemctl', [`--root=${directory}`, '--quiet', 'enable', ...ENABLED_UNITS], { signal });

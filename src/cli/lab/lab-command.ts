@@ -7,6 +7,7 @@ import { proposeLabNames, proposeMachineNames } from '../completion/proposals.ts
 import type { LabChoiceFlags, LabFlags, LabUpFlags } from './lab.ts';
 
 const DEFAULT_LAB = 'demo';
+const SYSTEMS = ['debian-12', 'debian-13', 'ubuntu-22.04-like', 'ubuntu-24.04-like', 'ubuntu-26.04-like', 'rocky-9-like', 'rocky-10-like'] as const;
 
 const nameFlag = { name: { kind: 'parsed', parse: String, proposeCompletions: proposeLabNames, default: DEFAULT_LAB, placeholder: 'LAB', brief: 'name of the lab' } } as const;
 const anyNameFlag = {
@@ -31,7 +32,8 @@ const up = buildCommand<LabUpFlags, []>({
       controlPlanes: { kind: 'parsed', parse: parseCount, default: '3', placeholder: 'N', brief: 'number of control planes' },
       workers: { kind: 'parsed', parse: parseCount, default: '1', placeholder: 'N', brief: 'number of workers' },
       subnet: { kind: 'parsed', parse: String, optional: true, placeholder: 'CIDR', brief: 'IPv4 /24 range; by default an unused one' },
-      os: { kind: 'enum', values: ['debian-12', 'debian-13'], optional: true, brief: 'system of new machines; by default that of the lab, or debian-12' },
+      os: { kind: 'enum', values: SYSTEMS, optional: true, brief: 'system of new machines; by default that of the lab, or debian-12' },
+      vm: { kind: 'boolean', optional: true, withNegated: false, brief: 'new machines are virtual machines with their own kernel, not containers' },
       ...commonFlags,
     },
     aliases: commonAliases,
@@ -43,7 +45,8 @@ const up = buildCommand<LabUpFlags, []>({
       'kubewright lab up',
       'kubewright lab up --name two --control-planes 1 --workers 2',
       'kubewright lab up --name two --subnet 10.88.200.0/24',
-      'kubewright lab up --name two --workers 3 --os debian-13',
+      'kubewright lab up --name two --workers 3 --os ubuntu-24.04-like',
+      'kubewright lab up --name two --workers 4 --vm',
     ],
   }),
 });

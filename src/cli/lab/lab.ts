@@ -16,6 +16,7 @@ export interface LabUpFlags extends LabFlags {
   readonly workers: number;
   readonly subnet?: string;
   readonly os?: LabSystem;
+  readonly vm?: boolean;
 }
 
 /** The lab is optional if a machine is named. If there is only one lab, its name is not needed. */
@@ -25,8 +26,8 @@ export interface LabChoiceFlags extends CommonFlags {
 
 export async function up(this: CliContext, flags: LabUpFlags): Promise<void> {
   const { upLab } = await this.verbs.lab();
-  const { name, controlPlanes, workers, subnet, os: system } = flags;
-  show(this, await upLab({ name, controlPlanes, workers, subnet, system }, runIn(this)));
+  const { name, controlPlanes, workers, subnet, os: system, vm: isVm } = flags;
+  show(this, await upLab({ name, controlPlanes, workers, subnet, system, isVm }, runIn(this)));
   if (this.terminal.format === 'text') say(this.terminal, `next: kubewright lab cluster-file --name ${name} > cluster.yaml`);
 }
 
