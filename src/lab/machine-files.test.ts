@@ -30,7 +30,11 @@ it('makes a machine itself: name, hosts, resolver and network', () => {
 });
 
 it('leaves resolv.conf to the resolver of an imitated system', () => {
-  expect(Object.keys(identityFiles(LAB, { ...MACHINE, system: 'rocky-9-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/NetworkManager/system-connections/host0.nmconnection']);
+  expect(Object.keys(identityFiles(LAB, { ...MACHINE, system: 'rocky-9-like' }))).toEqual([
+    'etc/hostname',
+    'etc/hosts',
+    'etc/NetworkManager/system-connections/host0.nmconnection',
+  ]);
   expect(Object.keys(identityFiles(LAB, { ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/netplan/50-cloud-init.yaml']);
 });
 

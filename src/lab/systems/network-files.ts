@@ -26,7 +26,8 @@ export const netplanFiles: NetworkFiles = (name, { device, address, gateway }) =
 export const networkManagerFiles: NetworkFiles = (_name, { device, address, gateway }) => ({
   'etc/hosts': '127.0.0.1   localhost localhost.localdomain localhost4 localhost4.localdomain4\n::1         localhost localhost.localdomain localhost6 localhost6.localdomain6\n',
   [`etc/NetworkManager/system-connections/${device}.nmconnection`]: [
-    `[connection]\nid=${device}\ntype=ethernet\ninterface-name=${device}\n`,
+    // 1 turns Multipath TCP off. With it, NetworkManager would loosen the strict rp_filter.
+    `[connection]\nid=${device}\ntype=ethernet\ninterface-name=${device}\nmptcp-flags=1\n`,
     `[ipv4]\nmethod=manual\naddress1=${address}/24,${gateway}\ndns=${gateway};\n`,
     '[ipv6]\nmethod=link-local\n',
   ].join('\n'),

@@ -16,8 +16,8 @@ export const VM_DEVICE = 'eth0';
 /** kubeadm wants two processors on a control plane. */
 const PROCESSOR_COUNT = 2;
 const MEMORY_MIB = 3072;
-/** The mitigations are slow under emulation, and a lab is no sandbox. */
-const KERNEL_OPTIONS = ['root=/dev/vda', 'rw', 'console=ttyS0', 'net.ifnames=0', 'mitigations=off'] as const;
+/** The mitigations are slow under emulation, and a lab is no sandbox. On a busy host, services need more than systemd's 90 s to start. */
+const KERNEL_OPTIONS = ['root=/dev/vda', 'rw', 'console=ttyS0', 'net.ifnames=0', 'mitigations=off', 'systemd.default_timeout_start_sec=600'] as const;
 
 /** Writes the files that QEMU needs, and returns its command line. */
 export async function prepareVm(lab: LabState, machine: LabMachineState, accelerator: Accelerator): Promise<readonly string[]> {

@@ -9,7 +9,8 @@ const DISK_SIZE = '30G';
 const SWAP_BYTES = 1024 ** 3;
 const SWAP_LABEL = 'swap';
 
-export const VM_FSTAB = `/dev/vda / ext4 defaults 0 0\nLABEL=${SWAP_LABEL} none swap sw 0 0\n`;
+/** On a busy host, an emulated machine needs more than systemd's 90 s to find its swap. */
+export const VM_FSTAB = `/dev/vda / ext4 defaults 0 0\nLABEL=${SWAP_LABEL} none swap sw,x-systemd.device-timeout=10min 0 0\n`;
 
 /** The disks of a virtual machine: the system first, then swap. They are in the directory that `lab save` copies. */
 export function diskPaths({ data }: MachinePaths): readonly [string, string] {
