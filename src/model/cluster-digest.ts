@@ -7,7 +7,9 @@ import type { Cluster, ClusterNode } from './cluster.ts';
  * It leaves out how the workstation reaches the nodes, because two users with their own SSH keys still want the same cluster.
  */
 export function digestOfCluster(cluster: Cluster): string {
-  return sha256(canonicalJson({ wide: cluster.wide, nodes: cluster.nodes.map(plainNode), controlPlanes: cluster.controlPlanes.members }));
+  // Reviewed plans contain digests in which add-ons stand next to the other settings.
+  const { addons, ...wide } = cluster.wide;
+  return sha256(canonicalJson({ wide: { ...wide, ...addons }, nodes: cluster.nodes.map(plainNode), controlPlanes: cluster.controlPlanes.members }));
 }
 
 function plainNode(node: ClusterNode): object {

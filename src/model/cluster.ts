@@ -1,5 +1,5 @@
 import type { ControlPlaneComponent } from './control-plane-components.ts';
-import type { DefaultsVersion } from './defaults-version.ts';
+import type { AskedFeatures } from './features.ts';
 import type { Membership } from './membership.ts';
 import type { RolloutGroup } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
@@ -128,11 +128,12 @@ export interface ClusterWide {
   readonly kubeProxyConfig: SharedSettings;
   /** If absent, pods are restricted only in namespaces that have their own labels. */
   readonly podSecurity?: PodSecurityStandard;
-  readonly metricsServer: boolean;
+  /** Whether each add-on is enabled, by its key below `spec.addons`. */
+  readonly addons: Readonly<Record<string, boolean>>;
   /** `apply` renews certificates of control planes that expire within this number of days. If absent, 60. */
   readonly renewalDays?: number;
   /** Defaults that a running cluster adopts. If absent, it keeps its own. */
-  readonly defaults?: DefaultsVersion;
+  readonly defaults?: AskedFeatures;
   readonly proxy?: OutboundProxy;
   readonly registries: readonly Registry[];
   /** If absent, control planes take no snapshots by themselves. */

@@ -1,16 +1,13 @@
 import type { Action } from '../actions/action.ts';
 import { clusterKey } from '../facts/keys.ts';
-import { KUBEADM_ADDONS } from '../facts/kubeadm-addons.ts';
+import { networkWorkloads } from '../parts/lists-of.ts';
 import type { Need, Planned } from '../plan/plan.ts';
-import { FLANNEL_WORKLOAD } from '../parts/network/flannel/flannel-objects.ts';
-import { POLICY_WORKLOAD } from '../parts/addons/policies/policy-objects.ts';
 import type { DraftBoard } from './draft-board.ts';
 import { CONTROL_PLANES, after, means } from './step-types.ts';
 
 const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
 const READY_DEADLINE_MS = 600_000;
-const NETWORK_WORKLOADS = [KUBEADM_ADDONS['kube-proxy'].workload, FLANNEL_WORKLOAD, POLICY_WORKLOAD];
 
 const actionsSoFar = (board: DraftBoard): readonly Action[] => board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
 
@@ -34,7 +31,7 @@ export function unawaitedNodes(board: DraftBoard, members: readonly string[]): r
 
 /** Waits for the pods of the network on a node that is Ready. The action names one node, so that `apply --plan` recognises it when other nodes have joined. */
 export function awaitNetworkPods(node: string): Planned<Action> {
-  return means({ kind: 'daemon-pods-ready', node, workloads: NETWORK_WORKLOADS, deadlineSeconds: PODS_SECONDS });
+  return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(), deadlineSeconds: PODS_SECONDS });
 }
 
 const awaitStep = (node: string): string => `${node}/await-pods`;

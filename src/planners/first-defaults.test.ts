@@ -4,6 +4,7 @@ import { APPLIED_ANNOTATION } from '../actions/kinds/objects.ts';
 import { ETCD_DATA, KUBELET_CONFIG } from '../facts/kubernetes-paths.ts';
 import type { FileFact } from '../facts/host-facts.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
+import { NO_FEATURES, featuresOfVersion } from '../model/features.ts';
 import { foreign } from '../model/foreign.ts';
 import { API_SERVER_DIR } from '../shell/remote-paths.ts';
 import { COREDNS_WORKLOAD, coreDnsObjects } from '../parts/addons/coredns/coredns-objects.ts';
@@ -54,11 +55,11 @@ function olderCluster(): Snapshot {
     const held = parse(configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '') as object;
     const flags = { apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined };
     const { release } = inputFor(cluster, bareMachines(cluster));
-    const defaults = { isSingleNode: false, defaults: 1 } as const;
+    const defaults = { isSingleNode: false, defaults: NO_FEATURES } as const;
     const applied = {
       [METRICS_SERVER_WORKLOAD]: metricsServerObjects(release, defaults),
       [COREDNS_WORKLOAD]: coreDnsObjects(defaults),
-      [FLANNEL_WORKLOAD]: flannelObjects(cluster.wide, release, 1),
+      [FLANNEL_WORKLOAD]: flannelObjects(cluster.wide, release, NO_FEATURES),
     };
     const marked = Object.entries(applied).map(([name, objects]) => [name, { ...workloads[name]!, annotations: { [APPLIED_ANNOTATION]: digestOf(objects) } }] as const);
     const older = { ...workloads, ...Object.fromEntries(marked), [KUBE_PROXY]: { ...workloads[KUBE_PROXY]!, annotations: {} } };
@@ -98,7 +99,7 @@ it('changes no file and no mode of a running cluster with the first defaults', (
 it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
   expect(actionsOf(olderCluster()).filter((action) => action.startsWith('cluster/network'))).toEqual([]);
   const { release } = inputFor(cluster, bareMachines(cluster));
-  expect(flannelObjects(cluster.wide, release, 3).at(-1)).toMatchObject({
+  expect(flannelObjects(cluster.wide, release, featuresOfVersion(3)).at(-1)).toMatchObject({
     spec: {
       template: {
         spec: { initContainers: [{ name: 'install-cni-plugin' }, { name: 'install-cni' }], containers: [{ args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'] }] },
@@ -116,7 +117,7 @@ it.each([
   const recorded = withCluster(livingSnapshot(cluster), ({ configMaps }) => ({
     configMaps: { ...configMaps, 'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) } },
   }));
-  expect(defaultsOfCluster(new DraftBoard(recorded))).toBe(defaults);
+  expect(defaultsOfCluster(new DraftBoard(recorded))).toEqual(featuresOfVersion(defaults));
 });
 
 it('joins a control plane to such a cluster as the others have joined', () => {

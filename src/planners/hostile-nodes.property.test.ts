@@ -7,6 +7,7 @@ import { mergeProbes } from '../facts/probe-request.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { hostOf } from '../facts/snapshot.ts';
 import { MARK, hostileText } from '../model/testing/hostile-values.ts';
+import { watchedObjects } from '../parts/lists-of.ts';
 import { known, unknown } from '../plan/fact.ts';
 import type { Fact } from '../plan/fact.ts';
 import { laneId } from '../plan/plan.ts';
@@ -80,7 +81,7 @@ function answersOf(name: string): { readonly host: string; readonly cluster: str
 function seenWith(liar: string, lies: { readonly host?: Lie; readonly cluster?: Lie }): Snapshot {
   const answers = answersOf(liar);
   const host = read(() => known(parseHost(tampered(answers.host, lies.host), probes)));
-  return { hosts: { ...healthy.hosts, [liar]: host }, cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), laneId(liar))) };
+  return { hosts: { ...healthy.hosts, [liar]: host }, cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), laneId(liar), watchedObjects())) };
 }
 
 /** Steps on other nodes, with the texts that they write. */

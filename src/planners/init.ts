@@ -16,7 +16,7 @@ import { imagesStep } from './prepare.ts';
 import { restoreActions } from './restore/plan-restored.ts';
 import type { Scene } from './scene.ts';
 import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, laneOfNode, traitsOf } from './scene.ts';
-import { encryptsSecrets, sharedSecrets } from './shared-secrets.ts';
+import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, after, goal, means } from './step-types.ts';
 
 export const CA_STEP = 'cluster/ca';
@@ -66,7 +66,7 @@ export function planInit(scene: Scene, context: NodeContext, hosts: readonly Hos
 /** Files that kubeadm does not make. */
 function beforeInit(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
   if (scene.restoration !== undefined) return restoreActions(scene, context, scene.restoration);
-  return encryptsSecrets(scene.defaults) ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
+  return scene.defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
 }
 
 function initContent(scene: Scene, context: NodeContext, traits: HostTraits, hosts: readonly HostFacts[]): Content {

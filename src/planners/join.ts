@@ -1,7 +1,7 @@
 import type { Action } from '../actions/action.ts';
 import type { HostTraits } from '../facts/host-traits.ts';
 import type { NodeContext } from '../model/cluster.ts';
-import { enforcesPolicies } from '../model/network-policy.ts';
+import { nodeImagesOf } from '../parts/lists-of.ts';
 import type { Content, Need, Planned } from '../plan/plan.ts';
 import { PIN_MARK, TOKEN_MARK, joinConfiguration, nodeRemarks } from './documents/kubeadm-node.ts';
 import { nodeText } from './documents/shared-text.ts';
@@ -56,10 +56,8 @@ export function planJoin(scene: Scene, context: NodeContext, { needs, api, areMo
 }
 
 /** Images of the pods that run on every node. Those that a node pulls are unpacked already. */
-function firstImages({ wide: { network, pull }, release: { images }, defaults }: Scene): readonly string[] {
-  if (pull !== undefined) return [];
-  const flannel = network.plugin === 'flannel' ? [images['flannel-cni-plugin'], images.flannel] : [];
-  return [images.pause, images['kube-proxy'], ...flannel, ...(enforcesPolicies(network, defaults) ? [images['kube-router']] : [])];
+function firstImages({ wide, release, parts }: Scene): readonly string[] {
+  return wide.pull === undefined ? nodeImagesOf(parts).map((role) => release.images[role]) : [];
 }
 
 export const identityOf = (node: string): Gate => ({ gate: 'identity', node, deadlineMs: IDENTITY_DEADLINE_MS });

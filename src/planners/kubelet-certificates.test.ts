@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { KUBELET_ADDRESSES, KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
+import { NO_FEATURES } from '../model/features.ts';
 import { foreign } from '../model/foreign.ts';
 import { clusterConfiguration } from './documents/kubeadm-shared.ts';
 import { sharedText } from './documents/shared-text.ts';
@@ -22,7 +23,7 @@ const withFirstDefaults = (snapshot: Snapshot): Snapshot =>
   withCluster(snapshot, ({ configMaps }) => ({
     configMaps: {
       ...configMaps,
-      'kube-system/kubeadm-config': { ClusterConfiguration: foreign(sharedText(clusterConfiguration(cluster.wide, 1))) },
+      'kube-system/kubeadm-config': { ClusterConfiguration: foreign(sharedText(clusterConfiguration(cluster.wide, NO_FEATURES))) },
       'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}') },
     },
   }));

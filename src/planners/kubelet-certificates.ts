@@ -14,7 +14,7 @@ export const certificateStep = (node: string): string => `${node}/certificate`;
 
 /** Drafts the list that tells control planes which serving certificate a kubelet may have. It comes before the joins, because the approver works without a run of kubewright. */
 export function planAddresses({ board, defaults }: Scene, contexts: readonly NodeContext[], api: readonly Need[]): void {
-  if (defaults < 2) return;
+  if (!defaults.has('signed-kubelet-certificates')) return;
   const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, node.address.openFor(node.name)]));
   board.add({
     id: ADDRESSES_STEP,
@@ -30,7 +30,7 @@ export function planCertificate(scene: Scene, context: NodeContext, addons: read
   const { node } = context;
   const action: Action = { kind: 'kubelet-certificate', node: node.name, address: node.address.openFor(node.name), deadlineSeconds: DEADLINE_SECONDS };
   scene.board.ask(action);
-  if (scene.defaults < 2 || joinStateOf(scene, context) !== 'joined') return;
+  if (!scene.defaults.has('signed-kubelet-certificates') || joinStateOf(scene, context) !== 'joined') return;
   scene.board.add({
     id: certificateStep(node.name),
     title: 'wait for the serving certificate of the kubelet',

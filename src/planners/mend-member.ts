@@ -22,7 +22,7 @@ export const mendSteps = (node: string): readonly string[] => [manifestsStep(nod
 
 /** Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or its mark as a control plane. */
 export function planMending(scene: Scene, context: NodeContext): void {
-  const { node, wide } = context;
+  const { node } = context;
   const { board } = scene;
   const traits = traitsOf(scene, context);
   if (traits === undefined || joinStateOf(scene, context) !== 'joined') return;
@@ -43,7 +43,7 @@ export function planMending(scene: Scene, context: NodeContext): void {
     title: 'register the node again',
     on,
     needs: after(proxyStep(node.name), manifestsStep(node.name)),
-    actions: [goal({ kind: 'node-registered', node: node.name, hasFlannel: wide.network.plugin === 'flannel' })],
+    actions: [goal({ kind: 'node-registered', node: node.name, hasFlannel: scene.parts.network.leftovers?.links?.includes('cni0') === true })],
   });
   if (isControlPlane)
     board.add({

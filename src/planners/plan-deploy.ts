@@ -10,13 +10,13 @@ import { knownHosts } from '../facts/snapshot.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { contextOf } from '../model/cluster.ts';
 import type { Cluster, ClusterWide, NodeContext } from '../model/cluster.ts';
-import { NEWEST_DEFAULTS } from '../model/defaults-version.ts';
-import type { DefaultsVersion } from '../model/defaults-version.ts';
-import { enforcesPolicies } from '../model/network-policy.ts';
+import { ALL_FEATURES, NO_FEATURES, withAsked } from '../model/features.ts';
+import type { Features } from '../model/features.ts';
+import { partsOf } from '../parts/parts-of.ts';
+import type { Parts } from '../parts/parts-of.ts';
 import { laneId } from '../plan/plan.ts';
-import { ADDON_STEPS, READY_STEP, planAddons, planRevocation, planSettled } from './addons/plan-addons.ts';
+import { addonSteps, READY_STEP, planAddons, planRevocation, planSettled } from './addons/plan-addons.ts';
 import { planKubeProxy } from './addons/plan-kubeadm-addons.ts';
-import { planPolicies } from './addons/plan-policies.ts';
 import type { ArtifactRefs } from './artifact-refs.ts';
 import type { Change, Unsupported } from './changes/change.ts';
 import { sortChanges } from './changes/sort-changes.ts';
@@ -191,7 +191,8 @@ function upgradeIn(changes: readonly Change[], how: NonNullable<Beginning['upgra
 
 function sceneOf({ cluster: { wide }, artifacts, release, isContent = () => false, restoration: wanted }: DeployInput, board: DraftBoard, start: Start, ca: Scene['ca']): Scene {
   const restoration = 'init' in start ? wanted : undefined;
-  return { wide, board, artifacts, release, defaults: restoration?.defaults ?? defaultsFrom(board, start, wide), ca, isContent, restoration };
+  const defaults = restoration?.defaults ?? defaultsFrom(board, start, wide);
+  return { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), ca, isContent, restoration };
 }
 
 /** Nodes that leave, grouped by the way they leave. */
@@ -214,16 +215,16 @@ function departuresOf(removals: readonly Removal[], contexts: readonly NodeConte
 }
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
-function defaultsFrom(board: DraftBoard, start: Start, { defaults = 1 }: Pick<ClusterWide, 'defaults'>): DefaultsVersion {
-  if ('living' in start) return Math.max(defaultsOfCluster(board), defaults) as DefaultsVersion;
-  return 'init' in start ? NEWEST_DEFAULTS : 1;
+function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<ClusterWide, 'defaults'>): Features {
+  if ('living' in start) return withAsked(defaultsOfCluster(board), defaults);
+  return 'init' in start ? ALL_FEATURES : NO_FEATURES;
 }
 
-/** Whether the plan for these machines enforces NetworkPolicies: only then does it need the artifacts for that. */
-export function plansPolicies({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): boolean {
+/** The parts of the plan for these machines. It needs only their artifacts. */
+export function plannedParts({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
-  return enforcesPolicies(cluster.wide.network, defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide));
+  return partsOf({ wide: cluster.wide, defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide) });
 }
 
 /** Whether the plan for these machines first changes the version of etcd. Only then does it need the artifacts for that. */
@@ -282,9 +283,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   for (const context of standing.members) planMending(scene, context);
   for (const context of begun) planBegun(scene, context, api);
   planKubeProxy(scene, hosts, after(...api));
-  planAddons(scene, contexts, after(...api));
-  // Members need the images first. Nodes that join already have them by then.
-  planPolicies(scene, [...after(...api), ...finished(...namesOf(standing.members).map(imagesStep))]);
+  planAddons(scene, contexts, { api: after(...api), images: finished(...namesOf(standing.members).map(imagesStep)) });
   planAddresses(scene, contexts, after(...api));
   // Nodes that join take over the shared settings, so these must first work on the existing nodes. Nodes that leave and join again get their settings when they join.
   const again = new Set(leaving.rejoins.map(({ context }) => context));
@@ -306,7 +305,7 @@ function planMembership(scene: Scene, { contexts, concerned }: Nodes, { start, h
   for (const context of concerned) planNodeSettings(scene, context, after(...api));
   for (const context of concerned) planReturn(scene, context, after(...api));
   for (const context of concerned) planTidy(scene, context);
-  for (const context of concerned) planCertificate(scene, context, after(...ADDON_STEPS));
+  for (const context of concerned) planCertificate(scene, context, after(...addonSteps()));
   const forGood = leaving.forGood.filter((removal) => !old.includes(removal));
   planRemovals(scene.board, { notes: leaving.notes, members: namesOf([...standing.members, ...standing.unseen]), forGood }, [...plannedSteps(scene.board, names), ...upgrade]);
   planForgottenConnections(scene, { contexts, members: standing.members }, leaving.servers);

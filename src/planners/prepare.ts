@@ -8,8 +8,8 @@ import { fileKey, unitKey } from '../facts/keys.ts';
 import { KUBELET_STATE_FILES } from '../facts/preflight/kubelet-state.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../facts/preflight/cloud-hosts-templates.ts';
 import type { HostTraits } from '../facts/host-traits.ts';
-import type { NodeContext } from '../model/cluster.ts';
-import { enforcesPolicies } from '../model/network-policy.ts';
+import type { NodeContext, Role } from '../model/cluster.ts';
+import { archivesOf, programsOf } from '../parts/lists-of.ts';
 import type { Planned } from '../plan/plan.ts';
 import { artifactRef, blobOf } from './artifact-refs.ts';
 import { fetchOf } from './fetch-of.ts';
@@ -33,10 +33,7 @@ import { needsEtcdBridge } from './upgrade/needs-etcd-bridge.ts';
 import { runsOtherKubelet } from './upgrade/other-versions.ts';
 import { QUORUM_DEADLINE_MS, after, goal } from './step-types.ts';
 
-const RUNTIME_PROGRAMS = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc'];
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
-const PROGRAMS = [...RUNTIME_PROGRAMS, ...KUBERNETES_PROGRAMS];
-const CONTROL_PLANE_PROGRAMS = ['etcdctl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
 
 export const prepareStep = (node: string): string => `${node}/prepare`;
@@ -169,7 +166,7 @@ function prepareActions(scene: Scene, context: NodeContext, machine: Machine): r
 
 /** Installs the approver on control planes, if kubelets request their serving certificates from the cluster. */
 function approverActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  if (scene.defaults < 2 || context.node.role === 'worker') return [];
+  if (!scene.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
   return [
     ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(scene, context, wanted))),
     goal({ kind: 'unit', unit: KUBELET_APPROVER_UNIT, want: 'running', inputs: KUBELET_APPROVER_INPUTS, onChange: 'restart' }),
@@ -224,10 +221,14 @@ function templateActions(scene: Scene, context: NodeContext, path: string): read
 /** An upgrade changes these after the control planes, in the turn of each node. */
 const KUBELET_PROGRAMS: readonly string[] = ['kubelet', 'kubectl'];
 
+function programsFor({ parts }: Scene, role: Role): readonly string[] {
+  return [...programsOf(parts.runtime), ...KUBERNETES_PROGRAMS, ...(role === 'control-plane' ? programsOf(parts.etcd) : [])];
+}
+
 function programActions(scene: Scene, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
-  const programs = context.node.role === 'control-plane' ? [...PROGRAMS, ...CONTROL_PLANE_PROGRAMS] : PROGRAMS;
+  const programs = programsFor(scene, context.node.role);
   const now = runsOtherKubelet(scene, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
-  if (isRuntimeKept) return now.filter((name) => !RUNTIME_PROGRAMS.includes(name)).map(installer(scene, context, '/usr/local/bin'));
+  if (isRuntimeKept) return now.filter((name) => !programsOf(scene.parts.runtime).includes(name)).map(installer(scene, context, '/usr/local/bin'));
   return [...now.map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
 }
 
@@ -254,7 +255,7 @@ export function runtimeActions(scene: Scene, context: NodeContext): readonly Pla
 }
 
 function runtimePrograms(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  return [...RUNTIME_PROGRAMS.map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
+  return [...programsOf(scene.parts.runtime).map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
 }
 
 function runtimeSettings(scene: Scene, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
@@ -272,7 +273,7 @@ export function kubeletPrograms(scene: Scene, context: NodeContext): readonly Pl
 
 function installer(scene: Scene, context: NodeContext, directory: string): (name: string) => Planned<Action> {
   const artifacts = artifactsOf(scene, context);
-  const refs = [...PROGRAMS, ...CONTROL_PLANE_PROGRAMS, ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
+  const refs = [...programsFor(scene, 'control-plane'), ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
   return (name) => {
     const ref = artifactRef(artifacts, name);
     const fetch = context.wide.pull && fetchOf(ref, refs, context);
@@ -281,11 +282,11 @@ function installer(scene: Scene, context: NodeContext, directory: string): (name
 }
 
 function imageActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  const { wide, defaults, board, release } = scene;
+  const { wide, parts, board, release } = scene;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),
     'images-node',
-    ...(enforcesPolicies(wide.network, defaults) ? ['images-policy'] : []),
+    ...archivesOf(parts.addons).map(({ name }) => name),
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
   ];
   return archives.map((archive) => {

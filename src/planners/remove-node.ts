@@ -9,7 +9,7 @@ import { judgeQuorum } from '../model/quorum.ts';
 import { parseReported } from '../model/reported.ts';
 import { laneId } from '../plan/plan.ts';
 import type { Need } from '../plan/plan.ts';
-import { ADDON_STEPS } from './addons/plan-addons.ts';
+import { addonSteps } from './addons/plan-addons.ts';
 import { offerAwaits, unawaitedNodes } from './await-joined.ts';
 import type { Unsupported } from './changes/change.ts';
 import { needsDrain } from './changes/departures.ts';
@@ -82,7 +82,7 @@ function planDrain(board: DraftBoard, { node, lane, isDown, isSilent }: Removal,
   const labels = planned([...members, ...unawaited].map(nodeSettingsStep));
   const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
   // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
-  const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...planned(ADDON_STEPS)]))] : [];
+  const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...planned(addonSteps())]))] : [];
   board.add({
     id: drainStep(node),
     title: `drain ${node}`,

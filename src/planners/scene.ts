@@ -6,8 +6,9 @@ import type { ByArchitecture } from '../catalogue/architectures.ts';
 import { architectureNamed } from '../catalogue/architectures.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { ClusterWide, NodeContext } from '../model/cluster.ts';
-import type { DefaultsVersion } from '../model/defaults-version.ts';
+import type { Features } from '../model/features.ts';
 import type { Reported } from '../model/reported.ts';
+import type { Parts } from '../parts/parts-of.ts';
 import type { LaneId, Slot } from '../plan/plan.ts';
 import { laneId, slotId } from '../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../facts/decisions/conntrack.ts';
@@ -25,8 +26,9 @@ export interface Scene {
   readonly release: Release;
   /** The cluster's CA, as read from a control plane. Undefined if there is no cluster yet: a slot gets the CA after init. */
   readonly ca: Reported<'certificates'> | undefined;
-  /** Version of the defaults for settings that are not in the file. A running cluster keeps its own. */
-  readonly defaults: DefaultsVersion;
+  /** Defaults for settings that are not in the file. A running cluster keeps its own. */
+  readonly defaults: Features;
+  readonly parts: Parts;
   readonly isContent: IsContent;
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;

@@ -1,4 +1,4 @@
-import { objectName } from '../facts/addon-objects.ts';
+import { nameOfObject } from '../facts/addon-objects.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { parseAllDocuments } from 'yaml';
 import type { SimCluster } from './sim-cluster.ts';
@@ -21,7 +21,7 @@ function objectsIn(text: string): readonly ApiObject[] {
 /** Stores the objects of an applied text, like the API server. The state of workloads comes from `predict`. */
 export function appliedObjects(cluster: SimCluster, text: string): void {
   const objects = objectsIn(text);
-  cluster.objects = { ...cluster.objects, ...Object.fromEntries(objects.map((object) => [objectName(object), object])) };
+  cluster.objects = { ...cluster.objects, ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])) };
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   cluster.configMaps = { ...cluster.configMaps, ...foreignObjects(Object.fromEntries(maps.map(({ metadata, data }) => [`${metadata.namespace}/${metadata.name}`, data ?? {}]))) };
 }

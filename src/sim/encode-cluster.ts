@@ -1,5 +1,4 @@
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
-import { ADDON_OBJECTS } from '../facts/addon-objects.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
 import type { ClusterFacts, EtcdMemberFact, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';
@@ -8,7 +7,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 /** Sections of `clusterScript` without which an answer is useless. */
-const NEEDED = ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'flannel', 'pods', 'tokens', 'records', 'members'] as const;
+const NEEDED = ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'pods', 'tokens', 'records', 'members'] as const;
 
 /** The answer to `clusterScript` from a control plane that sees these facts. `parseCluster` reads it. */
 export function encodeCluster(facts: ClusterFacts): string {
@@ -21,7 +20,6 @@ export function encodeCluster(facts: ClusterFacts): string {
     public: JSON.stringify({ items: configMaps(facts, 'kube-public') }),
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
-    flannel: '{"items":[]}',
     ...addons(facts),
     pods: Object.entries(facts.workloads)
       .flatMap(([name, { podNodes }]) => podNodes.map((on) => pod(name, on)))
@@ -39,9 +37,7 @@ export function encodeCluster(facts: ClusterFacts): string {
 }
 
 function addons({ objects }: ClusterFacts): Readonly<Record<string, string>> {
-  if (objects === undefined) return {};
-  const of = (names: readonly string[]): string => JSON.stringify({ items: names.flatMap((name) => objects[name] ?? []) });
-  return { addons: of(ADDON_OBJECTS['kube-system']), network: of(ADDON_OBJECTS['kube-flannel']) };
+  return objects === undefined ? {} : { addons: JSON.stringify({ items: Object.values(objects).filter((object) => object !== null) }) };
 }
 
 /** The answer of a machine without a ready API server. */

@@ -1,5 +1,6 @@
 import { observeFleet } from '../app/look/observe-fleet.ts';
 import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
+import { partListsOf } from '../app/look/part-lists-of.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { KUBELET_ADDRESSES } from '../facts/kubelet-addresses.ts';
 import { BOOTSTRAP_KUBELET_CONF, SUPER_ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
@@ -71,8 +72,9 @@ function judgeRemains({ machines, cluster }: SimWorld): readonly string[] {
 
 /** Applies the rules of `verify` that need neither pods nor a network. They read nothing that a planner made. */
 function judgeRules(expected: ExpectedCluster, snapshot: Snapshot, { wide }: Cluster): readonly string[] {
-  const input = { expected, snapshot, reach: {}, podView: unknown('there are no pods here'), now: new Date() };
-  const rules = [...identityRules, kubeletCertificate, sharedConfig, etcdHealth, nodeSet, apiEndpoints, ...(wide.network.plugin === 'none' ? [] : [nodeReady])];
+  const parts = partListsOf({ wide }, snapshot);
+  const input = { expected, parts, snapshot, reach: {}, podView: unknown('there are no pods here'), now: new Date() };
+  const rules = [...identityRules, kubeletCertificate, sharedConfig, etcdHealth, nodeSet, apiEndpoints, ...(parts.network.owner === 'user' ? [] : [nodeReady])];
   return rules.flatMap((rule) => {
     const { findings, unknown: unseen } = rule.check(input);
     return [

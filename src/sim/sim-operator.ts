@@ -7,6 +7,7 @@ import { overviewScript, clusterScript, etcdScript } from '../facts/observe/clus
 import { statusScript } from '../facts/observe/status-view.ts';
 import type { Fleet } from '../app/look/observe-fleet.ts';
 import type { Host, LockAnswer, LockHolder, HostRunEvent, RunRequest } from '../hosts/host.ts';
+import { watchedObjects } from '../parts/lists-of.ts';
 import type { LaneId } from '../plan/plan.ts';
 import { TrafficMeter } from '../hosts/traffic-meter.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
@@ -127,7 +128,7 @@ export class SimOperator {
 
   #read(machine: SimMachine, script: string): string {
     const world = this.#world;
-    if ([clusterScript(), overviewScript(), etcdScript(), statusScript()].includes(script)) {
+    if ([clusterScript(watchedObjects()), overviewScript(), etcdScript(), statusScript()].includes(script)) {
       useSecrets(world);
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);

@@ -25,7 +25,7 @@ describe('a valid file', () => {
       kubeletConfig: { entries: [] },
       kubeProxyConfig: { entries: [] },
       registries: [],
-      metricsServer: true,
+      addons: { metricsServer: true },
     });
     expect(ssh).toEqual({ user: 'root' });
     expect(nodes.map(({ name, role }) => [name, role])).toEqual([

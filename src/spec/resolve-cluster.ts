@@ -94,7 +94,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     kubeletConfig: sharedSettings(spec.kubelet.config),
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
-    metricsServer: spec.addons.metricsServer.enabled,
+    addons: Object.fromEntries(Object.entries(spec.addons).map(([key, { enabled }]) => [key, enabled])),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
     ...(spec.defaults !== undefined && { defaults: spec.defaults }),
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { ADOPTABLE_DEFAULTS } from '../model/defaults-version.ts';
 import { isIPv4Address, parseRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
@@ -226,7 +225,7 @@ const spec = z.strictObject({
     .strictObject({ metricsServer: z.strictObject({ enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs') }).prefault({}) })
     .prefault({}),
   defaults: z
-    .literal(ADOPTABLE_DEFAULTS)
+    .literal(2)
     .optional()
     .describe(
       'lets a running cluster adopt newer defaults that are safe to adopt. Without it, a cluster keeps the defaults of its creation. New clusters always get the newest ones',

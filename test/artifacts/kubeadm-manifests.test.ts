@@ -6,7 +6,7 @@ import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { contextOf } from '../../src/model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../src/model/control-plane-components.ts';
-import { NEWEST_DEFAULTS } from '../../src/model/defaults-version.ts';
+import { ALL_FEATURES } from '../../src/model/features.ts';
 import { KUBEADM_API, clusterConfiguration } from '../../src/planners/documents/kubeadm-shared.ts';
 import { volumesOfApiServer } from '../../src/planners/documents/default-flags.ts';
 import { nodeText, sharedText } from '../../src/planners/documents/shared-text.ts';
@@ -26,7 +26,7 @@ beforeAll(async () => {
   const nodeRegistration = { name: context.node.name, criSocket: 'unix:///run/containerd/containerd.sock' };
   const init = { apiVersion: KUBEADM_API, kind: 'InitConfiguration', localAPIEndpoint: { advertiseAddress: address, bindPort: 6443 }, nodeRegistration };
   const config = join(directory, 'kubeadm.yaml');
-  writeFileSync(config, `${nodeText(init)}---\n${sharedText(clusterConfiguration(cluster.wide, NEWEST_DEFAULTS))}`);
+  writeFileSync(config, `${nodeText(init)}---\n${sharedText(clusterConfiguration(cluster.wide, ALL_FEATURES))}`);
   for (const phase of [
     ['control-plane', 'all'],
     ['etcd', 'local'],
@@ -40,7 +40,7 @@ it.each(controlPlaneComponents)('what kubeadm writes for %s is what a running co
   const program = CONTROL_PLANE_PROGRAMS[component];
   const text = readFileSync(join(directory, `${program}.yaml`), 'utf8');
   const found = commandIn(text, program) ?? [];
-  const command = wantedCommand(component, context, { found, defaults: NEWEST_DEFAULTS });
+  const command = wantedCommand(component, context, { found, defaults: ALL_FEATURES });
   expect([...found].sort()).toEqual([...command].sort());
-  expect(changedManifest(text, { component, command, volumes: volumesOfApiServer(cluster.wide, NEWEST_DEFAULTS) })).toBeUndefined();
+  expect(changedManifest(text, { component, command, volumes: volumesOfApiServer(cluster.wide, ALL_FEATURES) })).toBeUndefined();
 });

@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { release } from '../../src/catalogue/catalogue.ts';
+import { ALL_FEATURES } from '../../src/model/features.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
 import { REGISTRIES_DIR, hostsToml } from '../../src/planners/files/registries.ts';
 import { runtimeFiles } from '../../src/planners/files/runtime.ts';
@@ -91,7 +92,7 @@ describe('images that the runtime pulls itself', () => {
 
 /** The nodes' own configuration, with registries in the scratch directory. */
 function nodeConfig(scratch: string): string {
-  const [config] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } }, 3);
+  const [config] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } }, ALL_FEATURES);
   const text = config?.text ?? '';
   expect(text).toContain(REGISTRIES_DIR);
   return text.replace('version = 3\n', '').replaceAll(REGISTRIES_DIR, join(scratch, 'certs.d'));

@@ -15,6 +15,7 @@ import { checkIndex } from '../../src/artifacts/read-bundle.ts';
 import { findRelease } from '../../src/catalogue/catalogue.ts';
 import { readLabStates, rootfsOf } from '../../src/lab/lab-state.ts';
 import { readSaved } from '../../src/lab/saved-lab.ts';
+import { plainParts } from '../../src/parts/testing/plain-parts.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 
 const recorded = (name: string): string => join(import.meta.dirname, 'recorded', name);
@@ -52,8 +53,8 @@ describe('files that kubewright 0.1.0 wrote on a workstation', () => {
     expect(() => checkIndex('bundle', index, { kubernetes: '1.36.3', names: clusterArtifacts })).not.toThrow();
     expect(index.artifacts.flatMap(({ images = [] }) => images.map(({ name }) => name))).toContainEqual(expect.stringMatching(/\/kube-apiserver:v1\.36\.3$/));
     const source = { words: 'the bundle', names: index.artifacts.map(({ name }) => name) };
-    expect(neededArtifacts(source, { policies: false, etcdBridge: false, uploads: false })).toEqual(source.names);
-    expect(() => neededArtifacts(source, { policies: true, etcdBridge: false, uploads: false })).toThrow('It lacks images-policy');
+    expect(neededArtifacts(source, { parts: plainParts({ policy: 'disabled' }), etcdBridge: false, uploads: false })).toEqual(source.names);
+    expect(() => neededArtifacts(source, { parts: plainParts(), etcdBridge: false, uploads: false })).toThrow('It lacks images-policy');
   });
 
   it('the journal shows the last run', () => {

@@ -18,7 +18,7 @@ export interface ObjectsAction {
   /** `namespace/Kind/name` of the workload that has the annotation, or `namespace/ConfigMap/name`, which has the digest as an entry. */
   readonly witness: string;
   readonly digest: string;
-  /** Objects that somebody has changed or deleted since, by their names in `ADDON_OBJECTS`. */
+  /** Objects that somebody has changed or deleted since, as `kind/name`. */
   readonly changed?: readonly string[];
 }
 

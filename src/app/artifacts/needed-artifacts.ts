@@ -1,35 +1,43 @@
 import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { etcdBridgeArtifacts, policyArtifacts, uploadArtifacts } from '../../artifacts/artifact.ts';
+import { etcdBridgeArtifacts, uploadArtifacts } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { archivesOf } from '../../parts/lists-of.ts';
+import type { Parts } from '../../parts/parts-of.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource } from './artifact-source.ts';
 
-/** Artifacts that only some plans need. */
+interface Group {
+  readonly names: readonly string[];
+  readonly why: string;
+  readonly otherwise: string;
+}
+
+/** Artifacts that only some plans need, next to those of add-ons. */
 const optional = {
-  policies: {
-    names: policyArtifacts,
-    why: 'which the cluster needs to enforce NetworkPolicies',
-    otherwise: ', or write policy: disabled under spec.network in the cluster file',
-  },
   etcdBridge: { names: etcdBridgeArtifacts, why: 'which the members of etcd need before this upgrade', otherwise: '' },
   uploads: {
     names: uploadArtifacts,
     why: 'which control planes need to encrypt the snapshots that they upload',
     otherwise: ', or remove upload under spec.backup from the cluster file',
   },
-} as const satisfies Readonly<Record<string, { readonly names: readonly ArtifactName[]; readonly why: string; readonly otherwise: string }>>;
+} as const satisfies Readonly<Record<string, Group>>;
+
+type Wanted = Readonly<Record<keyof typeof optional, boolean>> & { readonly parts: Pick<Parts, 'addons' | 'unwanted'> };
+
+const groupsOf = (addons: Parts['addons']): readonly Group[] => archivesOf(addons).map(({ name, why, otherwise }) => ({ names: [name], why, otherwise }));
 
 /** Artifacts that a plan needs, in the order of the source. Throws `bundle-unfit` if a bundle lacks some of them. */
-export function neededArtifacts({ names, words }: Pick<ArtifactSource, 'names' | 'words'>, wanted: Readonly<Record<keyof typeof optional, boolean>>): readonly ArtifactName[] {
-  const groups = Object.entries(optional).flatMap(([key, group]) => (wanted[key as keyof typeof optional] ? [group] : []));
+export function neededArtifacts({ names, words }: Pick<ArtifactSource, 'names' | 'words'>, wanted: Wanted): readonly ArtifactName[] {
+  const where = (isWanted: boolean): readonly Group[] => Object.entries(optional).flatMap(([key, group]) => (wanted[key as keyof typeof optional] === isWanted ? [group] : []));
+  const groups = [...groupsOf(wanted.parts.addons), ...where(true)];
   for (const { names: group, why, otherwise } of groups) {
-    const missing = group.filter((name) => !names.includes(name));
+    const missing = group.filter((name) => !names.some((other) => other === name));
     if (missing.length > 0)
       throw new AppError('bundle-unfit', `${words} is from an earlier version of kubewright. It lacks ${missing.join(', ')}, ${why}`, {
         hint: `make a new bundle with this version (kubewright artifacts bundle)${otherwise}`,
       });
   }
-  const unwanted = Object.values(optional).flatMap((group) => (groups.includes(group) ? [] : group.names));
+  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false)].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
 }
 

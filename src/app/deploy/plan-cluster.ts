@@ -11,7 +11,7 @@ import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/con
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { deployProbes, planDeploy, plansEtcdBridge, plansPolicies } from '../../planners/plan-deploy.ts';
+import { deployProbes, planDeploy, plansEtcdBridge, plannedParts } from '../../planners/plan-deploy.ts';
 import type { DeployAnswer, DeployInput } from '../../planners/plan-deploy.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { count } from '../../util/count.ts';
@@ -212,7 +212,7 @@ async function planFrom(loaded: LoadedCluster, source: ArtifactSource, context: 
   const forWarnings = await preflight(loaded, first, { ...context, fleet, packages: source.packages, architectures: source.architectures });
   for (const line of unseenLines(unseenMachines(loaded, first).members)) onProgress(line);
   const needed = neededArtifacts(source, {
-    policies: plansPolicies({ ...foretold, snapshot: first }),
+    parts: plannedParts({ ...foretold, snapshot: first }),
     etcdBridge: plansEtcdBridge({ ...foretold, snapshot: first }),
     uploads: cluster.wide.backup?.upload !== undefined,
   });

@@ -2,7 +2,7 @@ import { minorOf } from '../../catalogue/catalogue.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import { minorsOnTheWay } from '../../model/kubernetes-version.ts';
-import { plansEtcdBridge, plansPolicies } from '../../planners/plan-deploy.ts';
+import { plansEtcdBridge, plannedParts } from '../../planners/plan-deploy.ts';
 import { nextStage } from '../../planners/upgrade/next-stage.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { gettingWords, neededArtifacts } from '../artifacts/needed-artifacts.ts';
@@ -63,7 +63,7 @@ interface Obtaining extends Pick<StageContext<AnyPlanned>, 'last' | 'onProgress'
 
 async function obtainLast({ cluster }: LoadedCluster, snapshot: Snapshot, { last, onProgress, tryPlan }: Obtaining): Promise<void> {
   const needed = neededArtifacts(last, {
-    policies: plansPolicies({ cluster, snapshot }),
+    parts: plannedParts({ cluster, snapshot }),
     etcdBridge: plansEtcdBridge({ cluster, snapshot, release: last.release }),
     uploads: cluster.wide.backup?.upload !== undefined,
   });

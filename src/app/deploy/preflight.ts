@@ -22,6 +22,7 @@ import type { Fleet } from '../look/observe-fleet.ts';
 import { heldByLiveRuns } from '../look/observe-settled.ts';
 import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
 import { lookAtUpgrade } from '../look/look-at-upgrade.ts';
+import { partListsOf } from '../look/part-lists-of.ts';
 import { tryNetwork } from '../look/try-network.ts';
 
 /** One value of `--allow`: a code, for one node or for all. */
@@ -65,6 +66,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   const { nodes } = expectedOf(cluster);
   const input: PreflightInput = {
     wide: cluster.wide,
+    parts: partListsOf(cluster, snapshot),
     nodes,
     architectures: context.architectures ?? architectures,
     packages,
@@ -78,7 +80,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   const isTried = isWanted && held === undefined;
   if (isWanted && held !== undefined) onProgress(`skipping the test of the network between machines: ${held[0]} is locked by ${held[1].owner}`);
   if (isTried) onProgress(`testing the network between ${count(among.length, 'machine')}`);
-  const network = isTried ? await tryNetwork({ fleet, wide: cluster.wide, nodes: among, signal }) : undefined;
+  const network = isTried ? await tryNetwork({ fleet, parts: input.parts, nodes: among, signal }) : undefined;
   const upgrade = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
   const { findings, unknown: unseen } = preflightFindings({ ...input, network, upgrade, manualFlags: manualFlags(cluster, snapshot) });
   // Nobody has asked the others.

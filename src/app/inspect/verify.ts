@@ -29,6 +29,7 @@ import { observeFleet } from '../look/observe-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { observePodView } from '../look/observe-pod-view.ts';
 import { observeReach } from '../look/observe-reach.ts';
+import { partListsOf } from '../look/part-lists-of.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
 
 /** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
@@ -80,7 +81,7 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const podView = await fromTrusted(first, snapshot, { request, expected });
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
-  const { findings, unknown: unseen } = verifyFindings({ expected, snapshot, reach, podView, now: new Date() });
+  const { findings, unknown: unseen } = verifyFindings({ expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
   const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
   return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
 }
@@ -135,10 +136,10 @@ interface PodsSeen {
 /** Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered. */
 async function observeFromPods(
   { cluster, fleet, signal, onProgress, unable, versions }: PodsRequest,
-  { nodes, metricsServer }: ExpectedCluster,
+  { nodes }: ExpectedCluster,
   apiServers: AsyncIterable<LaneId> | Iterable<LaneId>,
 ): Promise<PodsSeen> {
-  const ask = { dnsDomain: cluster.wide.network.dnsDomain, nodesWithMetrics: metricsServer ? nodes.length : 0, patience: PATIENCE };
+  const ask = { dnsDomain: cluster.wide.network.dnsDomain, nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0, patience: PATIENCE };
   for await (const lane of apiServers) {
     const host = fleet.get(lane);
     if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;

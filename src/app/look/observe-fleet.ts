@@ -11,6 +11,7 @@ import type { MergedProbes, ProbeRequest } from '../../facts/probe-request.ts';
 import { runsShell } from '../../facts/probes/runs.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
+import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { LaneId } from '../../plan/plan.ts';
@@ -102,7 +103,7 @@ export async function askForMembers(lanes: readonly LaneId[], fleet: Fleet, sign
 /** Reads the cluster from one control plane. Unknown, with the reason, if it does not answer. */
 export async function readCluster(lane: LaneId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
-    return parseCluster(await host.read(clusterScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane);
+    return parseCluster(await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane, watchedObjects());
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { laneId } from '../../plan/plan.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { tryNetwork } from './try-network.ts';
 
-const wide = { endpoint: { port: 7443 }, network: { plugin: 'flannel' }, metricsServer: true } as const;
+const parts = plainLists();
 const nodes = [
   { name: 'cp-1', role: 'control-plane', address: '127.0.0.11', isFresh: false, mtu: 1500 },
   { name: 'w-1', role: 'worker', address: '127.0.0.21', isFresh: true, mtu: 1500 },
@@ -34,7 +35,7 @@ async function attempt(on: (name: string, act: Act, interrupt: AbortController) 
       return [laneId(name), { ...readingHost(name, () => ''), read }] as const;
     }),
   );
-  const trying = tryNetwork({ fleet, wide, nodes, signal: interrupt.signal, now: () => nowMs });
+  const trying = tryNetwork({ fleet, parts, nodes, signal: interrupt.signal, now: () => nowMs });
   const result: unknown = await trying.catch((error: unknown) => error);
   return { result, asked };
 }
@@ -89,12 +90,12 @@ it('sends members no UDP packets, which they never answer', async () => {
       if (script.includes('can_write')) dialled.push(...(script.match(/udp:[\d.]+/g) ?? []));
       return script.includes('bound|') ? 'bound|udp|8472|yes\npid|77\n' : script.includes('can_write') ? 'complete\n' : '';
     });
-  const facts = await tryNetwork({ fleet: new Map(nodes.map(({ name }) => [laneId(name), host(name)])), wide, nodes, signal: new AbortController().signal });
+  const facts = await tryNetwork({ fleet: new Map(nodes.map(({ name }) => [laneId(name), host(name)])), parts, nodes, signal: new AbortController().signal });
   expect(new Set(dialled)).toEqual(new Set(['udp:127.0.0.21', 'udp:127.0.0.22']));
   expect(facts['w-1']).toMatchObject({ value: { ports: expect.arrayContaining([{ to: 'cp-1', protocol: 'udp', port: 8472, outcome: 'deaf' }]) } });
 });
 
-const bareWide = { endpoint: { port: 7443 }, network: { plugin: 'none' }, metricsServer: false } as const;
+const bareParts = plainLists({ plugin: 'none', metricsServer: false });
 const { signal } = new AbortController();
 const node = (name: string, address: string, isFresh: boolean) => ({ name, role: 'control-plane', address, isFresh, mtu: 1500 }) as const;
 
@@ -108,7 +109,7 @@ async function dialledOf(isFresh: boolean) {
       return script.includes('can_write') ? 'complete\n' : '';
     });
   const fleet = new Map(['cp-1', 'cp-2'].map((name) => [laneId(name), host(name)]));
-  const facts = await tryNetwork({ fleet, wide: bareWide, nodes: [node('cp-1', '10.0.0.1', isFresh), node('cp-2', '10.0.0.2', true)], signal });
+  const facts = await tryNetwork({ fleet, parts: bareParts, nodes: [node('cp-1', '10.0.0.1', isFresh), node('cp-2', '10.0.0.2', true)], signal });
   return { dials: dials.map((dial) => dial.split(':').at(-1)), facts: facts['cp-2'] };
 }
 

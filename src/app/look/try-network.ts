@@ -21,7 +21,7 @@ const LISTEN_MS = LISTEN_SECONDS * 1000;
 
 export interface TryNetworkRequest {
   readonly fleet: Fleet;
-  readonly wide: PortSettings;
+  readonly parts: PortSettings;
   /** Machines that answered, with the MTU of the interface that has the node's address. */
   readonly nodes: readonly (NetworkNode & { readonly mtu: number })[];
   readonly signal: AbortSignal;
@@ -46,18 +46,18 @@ export async function tryNetwork(request: TryNetworkRequest): Promise<Readonly<R
   }
 }
 
-async function startListeners({ fleet, wide, nodes, signal, now = Date.now }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
+async function startListeners({ fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
   const start = async (node: NetworkNode): Promise<void> => {
     const untilMs = now() + LISTEN_MS;
-    const script = listenScript(nonce, node.address, listenPorts(node, wide));
+    const script = listenScript(nonce, node.address, listenPorts(node, parts));
     listeners.set(node.name, { ...parseListening(await read(fleet, node.name, script, { signal, timeoutMs: LISTEN_TIMEOUT_MS })), untilMs });
   };
   await Promise.all(newOnes(nodes).map((node) => orElse(() => start(node), ignore)));
 }
 
-async function dialAll({ fleet, wide, nodes, signal, now = Date.now }: TryNetworkRequest, listeners: Listeners): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
+async function dialAll({ fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest, listeners: Listeners): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
   const dial = async (node: TryNetworkRequest['nodes'][number]): Promise<Observed<NetworkFacts>> => {
-    const { dialled, left } = splitTargets(dialTargets(node, nodes, wide), nodes, listeners);
+    const { dialled, left } = splitTargets(dialTargets(node, nodes, parts), nodes, listeners);
     const answer = await read(fleet, node.name, dialScript(node.mtu, dialled), { signal, timeoutMs: DIAL_TIMEOUT_MS });
     const alive = new Map([...listeners].filter(([, { untilMs }]) => untilMs > now()));
     return withLeft(parseDialled(answer, dialled, alive), left);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { featuresOfVersion } from '../../model/features.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import type { ClusterEntry } from '../../planners/testing/any-cluster.ts';
@@ -23,7 +24,7 @@ function backupOf({ cluster = name, kubernetes = '1.36.3', configured = 'v1.36.3
 
 describe('a backup', () => {
   it('keeps the defaults of its cluster', () => {
-    expect(fitToFile(loaded(), backupOf())).toEqual({ defaults: 2 });
+    expect(fitToFile(loaded(), backupOf())).toEqual({ defaults: featuresOfVersion(2) });
   });
 
   it.each([

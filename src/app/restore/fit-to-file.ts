@@ -1,6 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { configuredVersionKey } from '../../facts/node-versions.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import { compareVersions, minorsBetween } from '../../model/kubernetes-version.ts';
 import { known } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
@@ -21,7 +21,7 @@ function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
 }
 
 /** Throws `refused` if the backup is of another cluster than the file, or if the file has settings that the objects in the backup contradict. */
-export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup): { readonly defaults: DefaultsVersion } {
+export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup): { readonly defaults: Features } {
   const { manifest } = backup;
   const { name, kubernetesVersion } = cluster.wide;
   if (manifest.cluster !== name)

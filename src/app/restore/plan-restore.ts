@@ -3,10 +3,9 @@ import { SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
 import type { SlotId } from '../../plan/plan.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../planners/restore/restoration.ts';
 import type { Restoration } from '../../planners/restore/restoration.ts';
-import { encryptsSecrets } from '../../planners/shared-secrets.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
@@ -87,7 +86,7 @@ function lossesOf({ objects }: OpenedBackup): readonly string[] {
 
 const shown = (names: readonly string[]): string => `${names.slice(0, SHOWN).join(', ')}${names.length > SHOWN ? ` and ${names.length - SHOWN} more` : ''}`;
 
-function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup, defaults: DefaultsVersion): Restoration {
+function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup, defaults: Features): Restoration {
   const { sha256, sizeBytes } = snapshot;
   const ageSeconds = Math.max(0, Math.ceil((Date.now() - Date.parse(manifest.time)) / 1000));
   return {
@@ -101,7 +100,7 @@ function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: Opene
   };
 }
 
-function secretsOf({ path, manifest, files, snapshot }: OpenedBackup, defaults: DefaultsVersion): ReadonlyMap<SlotId, Uint8Array> {
+function secretsOf({ path, manifest, files, snapshot }: OpenedBackup, defaults: Features): ReadonlyMap<SlotId, Uint8Array> {
   const fileAt = (name: string | undefined): Buffer => {
     const bytes = name === undefined ? undefined : files.get(name);
     if (bytes === undefined) throw unfit(path, `it lacks ${name ?? 'the keys that encrypt Secrets'}`);
@@ -111,6 +110,6 @@ function secretsOf({ path, manifest, files, snapshot }: OpenedBackup, defaults: 
   return new Map<SlotId, Uint8Array>([
     [SNAPSHOT_KEY.slot, Buffer.from(snapshot.passphrase)],
     ...SHARED_PKI_FILES.map((file) => [backupKeySlot(file).slot, fileAt(`pki/${file}`)] as const),
-    ...(encryptsSecrets(defaults) ? [[BACKUP_ENCRYPTION.slot, fileAt(encryption)] as const] : []),
+    ...(defaults.has('encrypted-secrets') ? [[BACKUP_ENCRYPTION.slot, fileAt(encryption)] as const] : []),
   ]);
 }

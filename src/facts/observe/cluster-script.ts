@@ -1,4 +1,5 @@
-import { addonPaths } from '../addon-objects.ts';
+import type { Watched } from '../../model/part-lists.ts';
+import { apiPathOf } from '../addon-objects.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, etcdctl, kubectl } from '../../shell/kubectl.ts';
@@ -40,16 +41,17 @@ function sharedObjects(namespace: string): string {
   return apiList(...named('configmaps', SHARED_CONFIG_MAPS), ...named('services', [DNS_SERVICE]));
 }
 
-const workloads = (namespace: string, ...kinds: readonly string[]): string => apiList(...kinds.map((kind) => `/apis/apps/v1/namespaces/${namespace}/${kind}`));
+/** Only the namespaces of kubewright and kubeadm, because users' workloads could make the answer too large. */
+function workloadLists({ workloads }: Watched): string {
+  const lists = workloads.map((name) => name.split('/')).map(([namespace, kind = '']) => `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`);
+  return apiList(...new Set(lists));
+}
 
 const sections: readonly ScriptSection[] = [
   ...overviewSections(apiGet),
   { name: 'uid', shell: `${apiGet('/api/v1/namespaces/kube-system')} | sed -n 's/.*"uid": *"\\([^"]*\\)".*/\\1/p'` },
   { name: 'system', shell: sharedObjects('kube-system') },
   { name: 'public', shell: sharedObjects('kube-public') },
-  // Only the namespaces of kubewright and kubeadm, because users' workloads could make the answer too large.
-  { name: 'workloads', shell: workloads('kube-system', 'deployments', 'daemonsets') },
-  { name: 'flannel', shell: workloads('kube-flannel', 'daemonsets') },
   podSection(get),
   tokenSection(get),
   { name: 'records', shell: apiList(`/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=${encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`)}`) },
@@ -57,14 +59,14 @@ const sections: readonly ScriptSection[] = [
   ...etcdMemberSections(members),
 ];
 
-const addons: readonly ScriptSection[] = [
-  { name: 'addons', shell: apiList(...addonPaths('kube-system')) },
-  { name: 'network', shell: apiList(...addonPaths('kube-flannel')) },
+const ofParts = (watched: Watched): readonly ScriptSection[] => [
+  { name: 'workloads', shell: workloadLists(watched) },
+  { name: 'addons', shell: apiList(...watched.objects.map(apiPathOf)) },
 ];
 
 /** The script that reads the cluster through one control plane, for `sectionsOf`. It asks only the servers of that control plane. */
-export function clusterScript(): string {
-  return `${OWN_API_SERVER}\n${sectionScript([...sections, ...addons], API_ACCESS)}`;
+export function clusterScript(watched: Watched): string {
+  return `${OWN_API_SERVER}\n${sectionScript([...sections, ...ofParts(watched)], API_ACCESS)}`;
 }
 
 /** The part of `clusterScript` about the members of etcd, for gates that need nothing else. */

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { watchedObjects } from '../../parts/lists-of.ts';
 import type { Fact } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
@@ -13,7 +14,7 @@ import { parseCluster } from './parse-cluster.ts';
 vi.setConfig({ testTimeout: 30_000 });
 
 const answer = recorded('cluster');
-const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> => parseCluster(encoded({ ...answer, ...changed }), laneId('cp-1'));
+const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> => parseCluster(encoded({ ...answer, ...changed }), laneId('cp-1'), watchedObjects());
 
 function known(fact: Fact<ClusterFacts>): ClusterFacts {
   if (fact.state !== 'known') throw new Error(fact.why);
@@ -270,9 +271,9 @@ describe('an answer that cannot be believed is unknown, with why', () => {
     ['no JSON', () => parse({ nodes: '{' }), /^cp-1: its answer cannot be read: /],
     ['objects of another shape', () => parse({ nodes: '{"items":[{}]}' }), /^cp-1: its answer cannot be read: /],
     ['null', () => parse({ workloads: 'null' }), /^cp-1: its answer cannot be read: /],
-    ['cut off', () => parseCluster(encoded(answer).slice(0, -100), laneId('cp-1')), /^cp-1: its answer cannot be read: /],
-    ['empty', () => parseCluster('', laneId('cp-1')), /it is empty$/],
-    ['nothing asked', () => parseCluster('{}', laneId('cp-1')), /^cp-1: reading version failed$/],
+    ['cut off', () => parseCluster(encoded(answer).slice(0, -100), laneId('cp-1'), watchedObjects()), /^cp-1: its answer cannot be read: /],
+    ['empty', () => parseCluster('', laneId('cp-1'), watchedObjects()), /it is empty$/],
+    ['nothing asked', () => parseCluster('{}', laneId('cp-1'), watchedObjects()), /^cp-1: reading version failed$/],
   ])('%s', (_what, fact, why) => {
     const seen = fact();
     expect(seen.state).toBe('unknown');
@@ -296,7 +297,7 @@ describe('an answer that cannot be believed is unknown, with why', () => {
 });
 
 it('the script parses, and asks for no secret', () => {
-  const script = clusterScript();
+  const script = clusterScript(watchedObjects());
   execFileSync('sh', ['-n'], { input: script });
   expect(script).not.toMatch(/token-secret|client-key|ca\.key/);
 });

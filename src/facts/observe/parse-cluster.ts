@@ -1,3 +1,4 @@
+import type { Watched } from '../../model/part-lists.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import type { ForeignObjects } from '../../model/foreign.ts';
@@ -6,7 +7,7 @@ import type { LaneId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import type { NodeRecord } from '../node-record.ts';
 import { parseRecords } from '../node-record.ts';
-import { ADDON_OBJECTS, parseAddonObjects } from '../addon-objects.ts';
+import { parseAddonObjects } from '../addon-objects.ts';
 import { listedObjects } from './listed-objects.ts';
 import { parseTokens } from '../probes/bootstrap-tokens.ts';
 import { parseOverview } from '../probes/cluster-overview.ts';
@@ -25,8 +26,8 @@ interface ConfigMapJson {
 }
 
 /** Reads one control plane's answer to `clusterScript`. Unknown, with the reason, if its API server did not answer. */
-export function parseCluster(answer: string, via: LaneId): Fact<ClusterFacts> {
-  return orUnreadable(via, () => factsOf(sectionsOf(answer), via));
+export function parseCluster(answer: string, via: LaneId, watched: Watched): Fact<ClusterFacts> {
+  return orUnreadable(via, () => factsOf(sectionsOf(answer), via, watched));
 }
 
 /** Reads one control plane's answer to `etcdScript`. */
@@ -52,8 +53,8 @@ function orUnreadable<T>(via: LaneId, parse: () => Fact<T>): Fact<T> {
   }
 }
 
-function factsOf(sections: ReadonlyMap<string, string>, via: LaneId): Fact<ClusterFacts> {
-  const why = whyUnanswered(sections, ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'flannel', 'pods', 'tokens', 'records']);
+function factsOf(sections: ReadonlyMap<string, string>, via: LaneId, watched: Watched): Fact<ClusterFacts> {
+  const why = whyUnanswered(sections, ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'pods', 'tokens', 'records']);
   if (why !== undefined) return unknown(`${via}: ${why}`);
   if (sections.get('uid')?.trim() === '') return unknown(`${via}: reading uid failed`);
   const objects = <T extends object>(name: string): readonly T[] => listedObjects<T>(sections.get(name) ?? '');
@@ -66,22 +67,17 @@ function factsOf(sections: ReadonlyMap<string, string>, via: LaneId): Fact<Clust
     nodes: withRecords(overview.nodes, parseRecords(objects('records'))),
     configMaps: Object.fromEntries([...configMapsOf(sections.get('system')), ...configMapsOf(sections.get('public'))]),
     workloads: Object.fromEntries(
-      [...objects<WorkloadJson>('flannel'), ...objects<WorkloadJson>('workloads')].map((workload) => [
-        `${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`,
-        workloadFact(workload, pods),
-      ]),
+      objects<WorkloadJson>('workloads').map((workload) => [`${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`, workloadFact(workload, pods)]),
     ),
     services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) => (kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [])),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
-    ...addonObjects(sections),
+    ...addonObjects(sections, watched),
   });
 }
 
 /** If the answer does not contain all of these objects, they are left out and the rest is judged without them. */
-function addonObjects(sections: ReadonlyMap<string, string>): Pick<ClusterFacts, 'objects'> {
-  if (['addons', 'network'].some((name) => sections.get(`${name}.exit`)?.trim() !== '0')) return {};
-  const of = (section: string, namespace: keyof typeof ADDON_OBJECTS) => parseAddonObjects(ADDON_OBJECTS[namespace], sections.get(section) ?? '');
-  return { objects: { ...of('addons', 'kube-system'), ...of('network', 'kube-flannel') } };
+function addonObjects(sections: ReadonlyMap<string, string>, { objects }: Watched): Pick<ClusterFacts, 'objects'> {
+  return sections.get('addons.exit')?.trim() === '0' ? { objects: parseAddonObjects(objects, sections.get('addons') ?? '') } : {};
 }
 
 function withRecords(nodes: ClusterFacts['nodes'], records: ReadonlyMap<string, NodeRecord>): ClusterFacts['nodes'] {

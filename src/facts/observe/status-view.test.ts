@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { watchedObjects } from '../../parts/lists-of.ts';
 import { laneId } from '../../plan/plan.ts';
 import { encoded, recorded } from '../testing/recorded-answers.ts';
 import { parseCluster } from './parse-cluster.ts';
@@ -11,7 +12,7 @@ describe('the view of a status', () => {
   it('is a part of what planning sees of the same answers', () => {
     const view = parseStatusView(encoded(answer), via);
     expect(view).toMatchObject({ state: 'known', value: { via: 'cp-2', version: 'v1.36.3' } });
-    expect(parseCluster(encoded(answer), via)).toMatchObject(view);
+    expect(parseCluster(encoded(answer), via, watchedObjects())).toMatchObject(view);
   });
 
   it('is known without etcd, and unknown without the API', () => {

@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { APPLIED_ANNOTATION, appliedKey } from '../../actions/kinds/objects.ts';
-import { objectName } from '../../facts/addon-objects.ts';
+import { nameOfObject } from '../../facts/addon-objects.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import type { Planned } from '../../plan/plan.ts';
@@ -18,7 +18,7 @@ export function digestOf(documents: readonly SharedDocument[]): string {
 /** Names of objects that were changed or deleted after they were applied. */
 function changedObjects({ board }: Scene, documents: readonly SharedDocument[]): readonly string[] {
   return documents.flatMap((document) => {
-    const name = objectName(document as unknown as Parameters<typeof objectName>[0]);
+    const name = nameOfObject(document as unknown as Parameters<typeof nameOfObject>[0]);
     const differs = clusterKey(`${name} has changed since it was applied`, ({ objects }) => objects?.[name] !== undefined && !isWithin(objects[name], document), String);
     return board.read(undefined, differs) === true ? [name] : [];
   });

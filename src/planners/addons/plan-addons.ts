@@ -1,11 +1,10 @@
-import { APPLIED_ANNOTATION, APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
+import { APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import { clusterKey } from '../../facts/keys.ts';
-import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
-import { takesSystemPods } from '../../model/system-pods.ts';
+import { builtInAddons } from '../../parts/addons/built-in-addons.ts';
+import type { Addon, PartContext } from '../../parts/part.ts';
 import type { Need, Planned } from '../../plan/plan.ts';
 import { awaitNetworkPods, joinedSoFar } from '../await-joined.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
@@ -14,28 +13,22 @@ import { proveStep } from '../join.ts';
 import { prepareStep } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, after, finished, goal } from '../step-types.ts';
-import { COREDNS_WORKLOAD, coreDnsObjects } from '../../parts/addons/coredns/coredns-objects.ts';
-import { FLANNEL_WORKLOAD, flannelObjects } from '../../parts/network/flannel/flannel-objects.ts';
-import { kubeProxyChanges, kubeProxyRequest } from './kube-proxy-request.ts';
+import { applyPart, awaitedWorkloads, partContext, removePart } from './part-actions.ts';
 import { KUBE_PROXY_STEP, coreDnsGoal } from './plan-kubeadm-addons.ts';
-import { digestOf, objectsAction } from './objects-action.ts';
-import { POLICY_STEP, policyWorkloads } from './plan-policies.ts';
-import { METRICS_SERVER_COMPANIONS, METRICS_SERVER_WORKLOAD, metricsServerObjects } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
+import { digestOf } from './objects-action.ts';
 
 const READY_SECONDS = 180;
 const ROLLOUT_SECONDS = 180;
 
 const NETWORK_STEP = 'cluster/network';
-const METRICS_STEP = 'cluster/metrics-server';
 export const READY_STEP = 'cluster/ready';
 export const JOINED_READY_STEP = 'cluster/joined-ready';
 const DNS_STEP = 'cluster/dns';
 export const REVOKE_STEP = 'cluster/tokens';
+const addonStep = ({ name }: Addon): string => `cluster/${name}`;
 
 /** Steps that install what nodes need to become Ready. */
-export const ADDON_STEPS: readonly string[] = [DNS_STEP, NETWORK_STEP, POLICY_STEP, METRICS_STEP];
-
-const isOwnKey = (workload: string) => clusterKey(`kubewright installed ${workload}`, ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}), String);
+export const addonSteps = (): readonly string[] => [DNS_STEP, NETWORK_STEP, ...builtInAddons.map(addonStep)];
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
 function appliedSettingsAction({ wide, board, defaults }: Scene): Planned<Action> {
@@ -45,46 +38,37 @@ function appliedSettingsAction({ wide, board, defaults }: Scene): Planned<Action
   return goal({ kind: 'objects', title: 'the settings of the cluster file', objects, witness: APPLIED_SETTINGS.replace('/', '/ConfigMap/'), digest });
 }
 
-const isSingle = (nodes: readonly NodeContext[]): boolean => nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1;
-
-/** kubewright's changes to kubeadm's CoreDNS. */
-export function coreDnsChanges(scene: Scene, nodes: readonly NodeContext[]): readonly SharedDocument[] {
-  return coreDnsObjects({ isSingleNode: isSingle(nodes), defaults: scene.defaults });
-}
-
-export function coreDnsSpread(scene: Scene, nodes: readonly NodeContext[]): Planned<Action> {
-  return objectsAction(scene, 'the spread of CoreDNS', coreDnsChanges(scene, nodes), COREDNS_WORKLOAD);
-}
-
-function planNetwork(scene: Scene, needs: readonly Need[]): void {
-  const { wide, release, defaults, board } = scene;
-  const flannel = objectsAction(scene, 'flannel', flannelObjects(wide, release, defaults), FLANNEL_WORKLOAD);
-  const isInstalled = kindOf(flannel.action).progress(board.reading()) === 'done';
+function planNetwork(scene: Scene, context: PartContext, needs: readonly Need[]): void {
+  const { parts, board } = scene;
+  const [plugin] = applyPart(scene, parts.network, context);
+  if (plugin === undefined) return;
+  const isInstalled = kindOf(plugin.action).progress(board.reading()) === 'done';
   board.add({
     id: NETWORK_STEP,
     title: isInstalled ? 'set the CPU request of kube-proxy, which restarts its pods' : 'install the pod network',
     on: { anyOf: CONTROL_PLANES },
     needs: [...needs, ...after(KUBE_PROXY_STEP)],
-    actions: [flannel, ...kubeProxyRequest(scene)],
+    actions: [plugin, ...applyPart(scene, parts.kubeProxy, context)],
   });
 }
 
-/** Drafts the pod network and other add-ons that need only an API server. They start while nodes still join. */
-export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: readonly Need[]): void {
-  const { wide, release, board } = scene;
-  const isSingleNode = isSingle(nodes);
-  const add = (id: string, title: string, ...actions: readonly Planned<Action>[]): boolean => board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions });
-  add(DNS_STEP, 'record the settings, and spread CoreDNS over the nodes', appliedSettingsAction(scene), coreDnsGoal(scene), coreDnsSpread(scene, nodes));
-  if (wide.network.plugin === 'flannel') planNetwork(scene, needs);
-  if (wide.metricsServer)
-    add(
-      METRICS_STEP,
-      'install metrics-server',
-      objectsAction(scene, 'metrics-server', metricsServerObjects(release, { isSingleNode, defaults: scene.defaults }), METRICS_SERVER_WORKLOAD),
-    );
-  // kubewright does not remove a metrics-server that somebody else has installed.
-  else if (board.read(undefined, isOwnKey(METRICS_SERVER_WORKLOAD)) === true)
-    add(METRICS_STEP, 'remove metrics-server', goal({ kind: 'objects-absent', title: 'metrics-server', workload: METRICS_SERVER_WORKLOAD, others: METRICS_SERVER_COMPANIONS }));
+interface AddonNeeds {
+  readonly api: readonly Need[];
+  /** Members import the archive of an add-on first. Nodes that join have it by then. */
+  readonly images: readonly Need[];
+}
+
+/** Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join. */
+export function planAddons(scene: Scene, nodes: readonly NodeContext[], { api, images }: AddonNeeds): void {
+  const { parts, board } = scene;
+  const context = partContext(scene, nodes);
+  const on = { anyOf: CONTROL_PLANES } as const;
+  const dns = [appliedSettingsAction(scene), coreDnsGoal(scene), ...applyPart(scene, parts.dns, context)];
+  board.add({ id: DNS_STEP, title: 'record the settings, and spread CoreDNS over the nodes', on, needs: api, actions: dns });
+  planNetwork(scene, context, api);
+  const draftOf = (addon: Addon) => ({ id: addonStep(addon), on, needs: addon.artifacts?.archive === undefined ? api : [...api, ...images] });
+  for (const addon of parts.addons) board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(scene, addon, context) });
+  for (const addon of parts.unwanted) board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(scene, addon, context) });
 }
 
 /**
@@ -92,19 +76,17 @@ export function planAddons(scene: Scene, nodes: readonly NodeContext[], needs: r
  * wait.
  */
 export function planSettled(scene: Scene, nodes: readonly string[], joins: readonly Need[], { isUpgrade = false } = {}): void {
-  const { wide, board } = scene;
-  if (wide.network.plugin === 'none') return;
-  const kubeProxy = isUpgrade || kubeProxyChanges(scene).length > 0 ? [KUBEADM_ADDONS['kube-proxy'].workload] : [];
-  const workloads = [...kubeProxy, FLANNEL_WORKLOAD, ...policyWorkloads(scene), COREDNS_WORKLOAD, ...(wide.metricsServer ? [METRICS_SERVER_WORKLOAD] : [])];
+  const { parts, board } = scene;
+  if (parts.network.owner === 'user') return;
   board.add({
     id: READY_STEP,
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
-    needs: [...after(...nodes.map(prepareStep)), ...joins, ...after(DNS_STEP, KUBE_PROXY_STEP, NETWORK_STEP, POLICY_STEP, METRICS_STEP)],
+    needs: [...after(...nodes.map(prepareStep)), ...joins, ...after(KUBE_PROXY_STEP, ...addonSteps())],
     actions: [
       goal({ kind: 'nodes-ready', nodes, deadlineSeconds: READY_SECONDS }),
-      ...workloads.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
+      ...awaitedWorkloads(scene, { isUpgrade }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
   });
   if (board.isRefused(READY_STEP)) planJoinedReady(scene);

@@ -15,9 +15,9 @@ export function coreDnsGoal({ wide, defaults, board }: Scene): Planned<Action> {
   return goal({ kind: 'kubeadm-addon', addon: 'coredns', config });
 }
 
-/** Drafts kube-proxy if somebody has deleted it. Does nothing without kubewright's network plugin, because another plugin may have replaced kube-proxy. */
-export function planKubeProxy({ wide, defaults, board }: Scene, hosts: readonly HostFacts[], needs: readonly Need[]): void {
-  if (wide.network.plugin === 'none') return;
+/** Drafts kube-proxy if somebody has deleted it. */
+export function planKubeProxy({ wide, defaults, parts, board }: Scene, hosts: readonly HostFacts[], needs: readonly Need[]): void {
+  if (parts.kubeProxy.owner === 'user') return;
   const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
   board.add({
     id: KUBE_PROXY_STEP,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { foreign } from '../../model/foreign.ts';
-import { planDeploy, plansPolicies } from '../plan-deploy.ts';
+import { policies } from '../../parts/addons/policies/policies.ts';
+import { planDeploy, plannedParts } from '../plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
@@ -9,7 +10,8 @@ import { livingSnapshot, neverJoined, withCluster } from '../testing/living.ts';
 import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
 import { READY_STEP } from './plan-addons.ts';
 import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
-import { POLICY_STEP } from './plan-policies.ts';
+
+const POLICY_STEP = 'cluster/network-policies';
 
 const fileWith = (policy?: 'enabled' | 'disabled') => {
   const cluster = clusterOf(plainEntry satisfies ClusterEntry);
@@ -39,7 +41,7 @@ describe('network policies are enforced', () => {
     ['in that one when its file says so', 'enabled', older, true],
   ])('%s', (_what, policy, snapshot, isEnforced) => {
     expect(stepsFor(policy, snapshot)).toEqual(isEnforced ? ['objects'] : []);
-    expect(plansPolicies({ cluster: fileWith(policy), snapshot })).toBe(isEnforced);
+    expect(plannedParts({ cluster: fileWith(policy), snapshot }).addons.includes(policies)).toBe(isEnforced);
   });
 
   it.each(['w-1', 'cp-3'])('on %s before the run ends in which it joins', (node) => {

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { known } from '../../plan/fact.ts';
 import { replicasSpread } from '../../rules/verify/replicas-spread.ts';
-import { healthyClusterFacts, healthyExpected, withCluster } from '../../rules/testing/healthy-snapshot.ts';
+import { healthyClusterFacts, withCluster } from '../../rules/testing/healthy-snapshot.ts';
 import { planDeploy } from '../plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
@@ -22,15 +21,13 @@ it.each([
   ['workers for something else', ['dedicated=db:NoSchedule'], 1],
 ])('replicas of the cluster itself wait for no node that never takes them: %s', (_what, taints, nodes) => expect(awaitedNodes(taints)).toBe(nodes));
 
-it('and verify asks for no more nodes', () => {
-  const taints = [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }];
+it.each([
+  ['NoSchedule', []],
+  ['PreferNoSchedule', ['all pods of kube-system/Deployment/coredns run on cp-1', 'all pods of kube-system/Deployment/metrics-server run on cp-1']],
+])('verify wants a second node for the replicas only if one takes them: all others have %s', (effect, evidence) => {
+  const taints = [{ key: 'dedicated', value: 'db', effect }];
   const nodes = Object.fromEntries(Object.entries(healthyClusterFacts.nodes).map(([name, node]) => [name, name === 'cp-1' ? node : { ...node, taints }]));
   const alone = { annotations: {}, desired: 2, ready: 2, isRolledOut: true, podNodes: ['cp-1', 'cp-1'] };
   const input = withCluster({ nodes, workloads: { 'kube-system/Deployment/coredns': alone, 'kube-system/Deployment/metrics-server': alone } });
-  expect(input.expected).toBe(healthyExpected);
-  expect(replicasSpread.check(input).findings).toEqual([]);
-  expect(
-    replicasSpread.check({ ...input, snapshot: { ...input.snapshot, cluster: known({ ...healthyClusterFacts, workloads: { 'kube-system/Deployment/coredns': alone } }) } })
-      .findings,
-  ).not.toEqual([]);
+  expect(replicasSpread.check(input).findings.flatMap((finding) => finding.evidence)).toEqual(evidence);
 });

@@ -74,7 +74,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   // settings/plan-kube-proxy.ts
   'spec.kubeProxy.config.',
   // addons/plan-addons.ts
-  'spec.addons.metricsServer.enabled',
+  'spec.addons.',
   // Every planner reads `Scene.defaults`.
   'spec.defaults',
 ];

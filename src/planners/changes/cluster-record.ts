@@ -1,10 +1,10 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
-import { ENCRYPTING_DEFAULTS, defaultsVersionOf } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
+import { featuresOfRecord, featuresOfVersion } from '../../model/features.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
-import { versionOfFlags } from '../documents/default-flags.ts';
+import { featuresOfFlags } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../draft-board.ts';
 import { heldFlags } from './component-changes.ts';
 import type { HeldComponents } from './component-changes.ts';
@@ -74,11 +74,11 @@ export function brokenEntries(board: DraftBoard): readonly { readonly configMap:
   return [...(held(board, CONFIGURATION, isConfiguration).isBroken ? [CONFIGURATION] : []), ...(held(board, SETTINGS, isAppliedSettings).isBroken ? [SETTINGS] : [])];
 }
 
-/** The version of the defaults of a running cluster. If a run died before it recorded the version, the flags show it. */
-export function defaultsOfCluster(board: DraftBoard): DefaultsVersion {
+/** The features of a running cluster. If a run died before it recorded them, the flags show them. */
+export function defaultsOfCluster(board: DraftBoard): Features {
   const applied = appliedSettings(board);
-  const ofFlags = versionOfFlags(heldFlags(heldConfiguration(board) ?? {}));
-  const recorded = applied === undefined ? ofFlags : defaultsVersionOf(applied.defaults);
-  // Encrypted Secrets cannot be read without the key, even if the record has an older version.
-  return ofFlags >= ENCRYPTING_DEFAULTS && recorded < ENCRYPTING_DEFAULTS ? ENCRYPTING_DEFAULTS : recorded;
+  const ofFlags = featuresOfFlags(heldFlags(heldConfiguration(board) ?? {}));
+  const recorded = applied === undefined ? ofFlags : featuresOfRecord(applied);
+  // Encrypted Secrets cannot be read without the key, even if the record is older.
+  return ofFlags.has('encrypted-secrets') && !recorded.has('encrypted-secrets') ? new Set([...recorded, ...featuresOfVersion(3)]) : recorded;
 }

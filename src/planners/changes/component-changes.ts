@@ -4,7 +4,7 @@ import { fileKey, platformKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterNode, ClusterWide } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import type { NodeName } from '../../model/scope.ts';
 import { laneId } from '../../plan/plan.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
@@ -41,7 +41,7 @@ export function heldFlags({ etcd, ...others }: HeldComponents): Readonly<Record<
 }
 
 /** Compares the shared flags with those in kubeadm's configuration. Defaults that both have are left out, because nobody wrote them. */
-export function sharedFlagChanges(wide: ClusterWide, held: HeldComponents, defaults: DefaultsVersion): readonly Compared[] {
+export function sharedFlagChanges(wide: ClusterWide, held: HeldComponents, defaults: Features): readonly Compared[] {
   const flags = heldFlags(held);
   return controlPlaneComponents.map((component) => {
     const given = flagsWithDefaults(component, wide, defaults).filter((arg) => !wide.args[component].includes(arg));

@@ -1,8 +1,10 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
+import { withAsked } from '../../model/features.ts';
+import { mainWorkloadOf } from '../../parts/part.ts';
+import type { Part } from '../../parts/part.ts';
+import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
-import { METRICS_SERVER_WORKLOAD } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../draft-board.ts';
@@ -70,7 +72,7 @@ function settingChanges(wide: ClusterWide, applied: AppliedSettings): readonly C
 
 /** If a run died before it recorded the settings, the cluster shows only a plugin that kubewright installed. */
 function pluginInstalled(board: DraftBoard): string | undefined {
-  return board.read(undefined, workloadKey(FLANNEL_WORKLOAD)) === true ? 'flannel' : undefined;
+  return Object.values(networkPlugins).find((plugin) => plugin.owner === 'kubewright' && isInstalled(board, plugin))?.name;
 }
 
 function pluginChange({ network: { plugin } }: ClusterWide, found: string | undefined): readonly ClusterChange[] {
@@ -87,16 +89,19 @@ function fieldChanges(under: string, settings: SharedSettings, applied: Readonly
     .map((field) => setting(`${under}.${field}`, wanted[field], applied[field]));
 }
 
-function defaultsChange({ defaults = 1 }: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+function defaultsChange({ defaults }: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const found = defaultsOfCluster(board);
-  return found < defaults ? [setting('spec.defaults', defaults, found)] : [];
+  const wanted = withAsked(found, defaults);
+  return wanted.size > found.size ? [setting('spec.defaults', [...wanted], [...found])] : [];
 }
 
 const workloadKey = (workload: string) => clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String);
 
+const isInstalled = (board: DraftBoard, part: Part): boolean => board.read(undefined, workloadKey(mainWorkloadOf(part))) === true;
+
 function addonChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
-  const isUnwanted = !wide.metricsServer && board.read(undefined, workloadKey(METRICS_SERVER_WORKLOAD)) === true;
-  return isUnwanted ? [setting('spec.addons.metricsServer.enabled', false, true)] : [];
+  const { unwanted } = partsOf({ wide, defaults: withAsked(defaultsOfCluster(board), wide.defaults) });
+  return unwanted.flatMap((addon) => (addon.key !== undefined && isInstalled(board, addon) ? [setting(`spec.addons.${addon.key}.enabled`, false, true)] : []));
 }
 
 const setting = (field: string, wanted: unknown, found: unknown, why?: string): ClusterChange => ({ change: 'setting', field, wanted, found, ...(why !== undefined && { why }) });

@@ -2,7 +2,7 @@ import type { ConntrackDecision } from '../../facts/decisions/conntrack.ts';
 import { CLUSTER_CA, ETCD_DATA, MANIFESTS_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import { constant, sharedDocument, text } from '../../model/scope.ts';
 import type { ClusterScoped, SharedDocument } from '../../model/scope.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
@@ -15,7 +15,7 @@ export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
  * The configuration that kubeadm stores in `kube-system/kubeadm-config` and reads at every later join. It has only shared settings, with kubeadm's defaults filled in (kubeadm
  * v1beta4/defaults.go).
  */
-export function clusterConfiguration(wide: ClusterWide, defaults: DefaultsVersion): SharedDocument {
+export function clusterConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const flags = (component: ControlPlaneComponent) => flagsWithDefaults(component, wide, defaults);
   const volumes = volumesOfApiServer(wide, defaults);
   return sharedDocument({
@@ -45,7 +45,7 @@ export const sharedPhaseConfiguration = sharedDocument({
 });
 
 /** The configuration for writing a member's manifest again. If the disk was emptied, the member must not start a cluster of its own. */
-export function restoredMember(wide: ClusterWide, defaults: DefaultsVersion): SharedDocument {
+export function restoredMember(wide: ClusterWide, defaults: Features): SharedDocument {
   const flags: readonly SharedArg[] = [...flagsWithDefaults('etcd', wide, defaults), { name: constant('initial-cluster-state'), value: constant('existing') }];
   return { ...clusterConfiguration(wide, defaults), ...sharedDocument({ etcd: { local: extraArgs(flags) } }) };
 }
@@ -58,7 +58,7 @@ const extraArgs = (args: readonly SharedArg[]) => ({ extraArgs: args.map(({ name
  * The shared settings of all kubelets, with kubeadm's defaults filled in (kubeadm componentconfigs/kubelet.go), because a running cluster is compared with all of them.
  * `resolvConf` is set, or kubeadm would use that of the init node. A node with another resolver has it in its own patch.
  */
-export function kubeletConfiguration(wide: ClusterWide, defaults: DefaultsVersion): SharedDocument {
+export function kubeletConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const base = sharedDocument({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
@@ -73,7 +73,12 @@ export function kubeletConfiguration(wide: ClusterWide, defaults: DefaultsVersio
     rotateCertificates: true,
     staticPodPath: constant(MANIFESTS_DIR),
   });
-  return { ...base, ...(defaults >= 2 && sharedDocument({ seccompDefault: true, serverTLSBootstrap: true })), ...settingsTree(wide.kubeletConfig) };
+  return {
+    ...base,
+    ...(defaults.has('seccomp-default') && sharedDocument({ seccompDefault: true })),
+    ...(defaults.has('signed-kubelet-certificates') && sharedDocument({ serverTLSBootstrap: true })),
+    ...settingsTree(wide.kubeletConfig),
+  };
 }
 
 /**

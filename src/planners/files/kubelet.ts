@@ -1,7 +1,7 @@
 import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import type { DistributionFamily } from '../../catalogue/distributions.ts';
 import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from './patches.ts';
@@ -49,9 +49,9 @@ ExecStart=
 ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;
 
-export function kubeletFiles({ node, wide }: NodeContext, names: KubeletNames, defaults: DefaultsVersion): readonly NodeFile[] {
+export function kubeletFiles({ node, wide }: NodeContext, names: KubeletNames, defaults: Features): readonly NodeFile[] {
   // CIS 4.1.1.
-  const mode = defaults >= 2 ? '600' : '644';
+  const mode = defaults.has('private-files') ? '600' : '644';
   return [
     { path: UNIT_PATH, mode, text: UNIT },
     { path: DROP_IN, mode, text: kubeadmDropIn(node.name, kubeletInputs(wide), names) },

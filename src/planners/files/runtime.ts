@@ -5,7 +5,7 @@ import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from './patches.ts';
 import { REGISTRIES_DIR } from './registries.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 
 export const CONTAINERD_UNIT = 'containerd.service';
 const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
@@ -29,7 +29,7 @@ const OPEN_FILES = 1_048_576;
  * registries. containerd's default has two directories, and the service that pulls images reads them as one path that does not exist (docs/design/artifacts.md, "Registries of
  * containerd").
  */
-function config(pauseImage: string, { platform }: RuntimeTraits, defaults: DefaultsVersion): string {
+function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Features): string {
   return [
     '# Written by kubewright.',
     'version = 3',
@@ -53,8 +53,8 @@ function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Defau
  * By default, containerd reads the statistics of every container each second (`stats_collector.go`). That is a fifth of the processor time of an idle cluster, and the kubelet
  * collects its own only every 10 s.
  */
-function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults: DefaultsVersion): readonly string[] {
-  const settings = [...(hasCapSysResource ? [] : ['  restrict_oom_score_adj = true']), ...(defaults < 3 ? [] : ["  stats_collect_period = '10s'"])];
+function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults: Features): readonly string[] {
+  const settings = [...(hasCapSysResource ? [] : ['  restrict_oom_score_adj = true']), ...(defaults.has('rare-container-stats') ? ["  stats_collect_period = '10s'"] : [])];
   const remarks = hasCapSysResource ? [] : ["# This host has no CAP_SYS_RESOURCE: a container's oom_score_adj cannot be below the runtime's own."];
   return settings.length === 0 ? [] : [...remarks, "[plugins.'io.containerd.cri.v1.runtime']", ...settings, ''];
 }
@@ -88,7 +88,7 @@ function unit(inputs: readonly string[], { platform }: RuntimeTraits): string {
   ].join('\n');
 }
 
-export function runtimeFiles(pauseImage: string, wide: Pick<ClusterWide, 'proxy'>, facts: RuntimeTraits, defaults: DefaultsVersion): readonly NodeFile[] {
+export function runtimeFiles(pauseImage: string, wide: Pick<ClusterWide, 'proxy'>, facts: RuntimeTraits, defaults: Features): readonly NodeFile[] {
   return [
     // The file that it replaces may contain credentials of a registry.
     { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts, defaults), isPrivate: true },

@@ -6,7 +6,6 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode, peerURLOf } from '../scene.ts';
-import { encryptsSecrets } from '../shared-secrets.ts';
 import { after, goal, means } from '../step-types.ts';
 import type { Restoration } from './restoration.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from './restoration.ts';
@@ -16,7 +15,7 @@ export function restoreActions({ release }: Scene, { node }: NodeContext, restor
   const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults } = restoration;
   return [
     ...keyFiles.map((file) => means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) })),
-    ...(encryptsSecrets(defaults) ? [means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION })] : []),
+    ...(defaults.has('encrypted-secrets') ? [means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION })] : []),
     goal({
       ...{ kind: 'etcd-restored', node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: release.images.etcd },
       ...{ backup, blob, sizeBytes, key: SNAPSHOT_KEY, bumpRevisions, waitingPods },

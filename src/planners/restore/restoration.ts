@@ -1,5 +1,5 @@
 import type { BlobRef } from '../../actions/kind.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 
@@ -17,7 +17,7 @@ export interface Restoration {
   /** Files of the CAs and service account keys, by their names in the directory for keys. */
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */
-  readonly defaults: DefaultsVersion;
+  readonly defaults: Features;
   /** Undefined if the machines have no cluster. */
   readonly replaces?: ReplacedCluster | undefined;
 }

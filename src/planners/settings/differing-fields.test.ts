@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { recorded } from '../../facts/testing/recorded-answers.ts';
+import { NO_FEATURES } from '../../model/features.ts';
 import type { Fields } from '../changes/read-yaml.ts';
 import { constant } from '../../model/scope.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
@@ -21,7 +22,7 @@ const written = (name: string, entry: string): Fields =>
 describe('the configuration that kubelets share', () => {
   const found = written('kubelet-config', 'kubelet');
   const differing = (kubelet: ClusterEntry['kubelet'], change: Fields = {}): readonly string[] =>
-    differingFields({ ...found, ...change }, kubeletConfiguration(clusterOf({ ...plainEntry, kubelet }).wide, 1) as unknown as Fields, kubeletZeros);
+    differingFields({ ...found, ...change }, kubeletConfiguration(clusterOf({ ...plainEntry, kubelet }).wide, NO_FEATURES) as unknown as Fields, kubeletZeros);
 
   it('is as kubeadm writes it', () => expect(differing({})).toEqual([]));
   it('says the same in the forms of Go', () =>
@@ -56,6 +57,6 @@ describe('the configuration of kube-proxy', () => {
 });
 
 it('the configuration of control planes is as kubeadm writes it, but for the names and flags of that cluster', () => {
-  const wanted = clusterConfiguration(clusterOf(plainEntry).wide, 1) as unknown as Fields;
+  const wanted = clusterConfiguration(clusterOf(plainEntry).wide, NO_FEATURES) as unknown as Fields;
   expect(differingFields(written('kubeadm-config', 'ClusterConfiguration'), wanted, () => false)).toEqual(['clusterName', 'controlPlaneEndpoint', 'controllerManager']);
 });

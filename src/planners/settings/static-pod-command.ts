@@ -2,7 +2,7 @@ import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import type { Features } from '../../model/features.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import { kubeadmFlags } from './kubeadm-flags.ts';
 import type { FlagSource } from './kubeadm-flags.ts';
@@ -26,7 +26,7 @@ const sourceOf = ({ node, wide }: NodeContext): FlagSource => ({
 export function wantedCommand(
   component: ControlPlaneComponent,
   context: NodeContext,
-  { found, defaults }: { readonly found: readonly string[]; readonly defaults: DefaultsVersion },
+  { found, defaults }: { readonly found: readonly string[]; readonly defaults: Features },
 ): readonly string[] {
   const { node } = context;
   const shared = flagsWithDefaults(component, context.wide, defaults);

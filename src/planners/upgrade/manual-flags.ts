@@ -6,7 +6,7 @@ import { contextOf } from '../../model/cluster.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { DefaultsVersion } from '../../model/defaults-version.ts';
+import { withAsked } from '../../model/features.ts';
 import { laneId } from '../../plan/plan.ts';
 import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
@@ -38,7 +38,7 @@ const nameOf = (word: string): string => word.split('=')[0] ?? '';
 export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly ManualFlag[] {
   if (snapshot.cluster.state !== 'known') return [];
   const board = new DraftBoard(snapshot);
-  const defaults = Math.max(defaultsOfCluster(board), cluster.wide.defaults ?? 1) as DefaultsVersion;
+  const defaults = withAsked(defaultsOfCluster(board), cluster.wide.defaults);
   const held = heldFlags(heldConfiguration(board) ?? {});
   const ofComponent = (context: NodeContext, component: ControlPlaneComponent): readonly ManualFlag[] => {
     const [node, program] = [context.node.name, CONTROL_PLANE_PROGRAMS[component]];

@@ -4,8 +4,7 @@ import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
-import { kubeProxyChanges, kubeProxyRequest } from '../addons/kube-proxy-request.ts';
-import { coreDnsChanges, coreDnsSpread } from '../addons/plan-addons.ts';
+import { applyPart, partContext } from '../addons/part-actions.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Scene } from '../scene.ts';
@@ -25,12 +24,13 @@ const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeCo
 
 /** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces each as a whole, so they get kubewright's changes as patches. */
 export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
-  const { board, release } = scene;
+  const { board, release, parts } = scene;
+  const context = partContext(scene, contexts);
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
   const present = board.read(undefined, workloadsKey) ?? [];
   const wanted = Object.fromEntries(Object.entries(images).filter(([name]) => present.includes(name)));
-  const corednsPatch = board.texts.contentOf(sharedText(...coreDnsChanges(scene, contexts)));
-  const ofProxy = kubeProxyChanges(scene);
+  const corednsPatch = board.texts.contentOf(sharedText(...parts.dns.documents(context)));
+  const ofProxy = parts.kubeProxy.documents(context);
   const patches = { corednsPatch, ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }) };
   turns.add({
     id: 'cluster/upgrade-addons',
@@ -39,8 +39,8 @@ export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], tu
     gates,
     actions: [
       goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), ...patches }),
-      coreDnsSpread(scene, contexts),
-      ...kubeProxyRequest(scene),
+      ...applyPart(scene, parts.dns, context),
+      ...applyPart(scene, parts.kubeProxy, context),
     ],
   });
 }

@@ -1,5 +1,5 @@
 import { NO_NETWORK } from '../../facts/cluster-facts.ts';
-import { flannelRestart } from '../flannel-restart.ts';
+import { flannelRestart } from '../../model/flannel-restart.ts';
 import type { CauseRule } from './cause.ts';
 
 export const nodeNotReadyCause: CauseRule = {

@@ -25,7 +25,7 @@ export const firewallActive = defineMachineRule({
   why: 'it may drop connections between nodes and the forwarded packets of pods, now or when it loads its rules again. kubewright reports the ports that it tested separately',
   fix: 'open the ports of the cluster, and allow forwarding for the ranges of pods and services. Then continue with --allow, or turn the firewall off',
   judgeMachine: ({ preflight: { firewalls } }, view) => {
-    const told = firewalls.filter((what) => !(what === DOCKERS && view.wide.network.plugin === 'flannel'));
+    const told = firewalls.filter((what) => !(what === DOCKERS && view.parts.network.owner === 'kubewright'));
     const fixes = told.flatMap((what) => fixOf(what, view));
     const evidence = told.map((what) => `${what}${what.startsWith('chain') ? ' drops by default' : ' is active'}`);
     return complainOf(evidence, fixes.length === 0 ? {} : { fix: fixes.join('; ') });

@@ -20,13 +20,13 @@ export const packetsRejected = defineMachineRule({
   title: 'the packet filter rejects the packets of pods',
   why: 'pods cannot reach other nodes and the API, and the cluster still looks healthy',
   fix: 'remove the rules, also from the file that loads them at boot',
-  judgeMachine: ({ node, preflight: { packetChains, firewalls } }, { wide: { network } }) => {
+  judgeMachine: ({ node, preflight: { packetChains, firewalls } }, { wide: { network }, parts }) => {
     const isManaged = ({ name }: PacketChain): boolean => firewalls.some((what) => what.endsWith('.service')) && MANAGED.test(name);
     const chains = packetChains.filter((chain) => !isManaged(chain));
     const found = packetsOf(node, network.podCIDR).flatMap(([what, packet]) => rejectionsOf(chains, packet).map((rejection) => ({ ...rejection, what })));
     const evidence = found.map(({ what, chain, rule }) => `${what}: chain ${chain} has the rule "${rule.text}"`);
     return complainOf(evidence, {
-      ...(network.plugin !== 'flannel' && { severity: 'warning' as const }),
+      ...(parts.network.owner === 'user' && { severity: 'warning' as const }),
       fix: `${[...new Set(found.map(({ rule }) => rule.removal))].join('; ')}. Remove it from the file that loads it at boot, too: /etc/nftables.conf, /etc/iptables/rules.v4 or /etc/sysconfig/iptables`,
     });
   },

@@ -14,13 +14,13 @@ export const portTaken = defineMachineRule({
   title: 'another program uses ports that the node needs',
   why: 'the component that needs the port does not start, and the deployment fails after a timeout',
   fix: 'stop and disable that program, or give it another port',
-  judgeMachine: ({ node, preflight: { listeners, isPrepared, leftovers } }, { wide }) => {
+  judgeMachine: ({ node, preflight: { listeners, isPrepared, leftovers } }, { parts }) => {
     if (listeners.state !== 'known') return [{ what: 'who listens on which port', why: listeners.why }];
     const vxlanOf = ({ port, process }: ListenerFact): string | undefined => (process === '' ? leftovers.vxlans.find((vxlan) => vxlan.port === port)?.name : undefined);
     const others = listeners.value.filter(
       (listener) => !(isPrepared && OUR_UNITS.has(listener.unit)) && !listener.process.startsWith(TRY_NAME) && !isRemade(vxlanOf(listener) ?? ''),
     );
-    return portsOf(node.role, wide).flatMap((port) => others.filter((listener) => isSame(port, listener)).map((listener) => takenWords(port, listener, vxlanOf(listener))));
+    return portsOf(node.role, parts).flatMap((port) => others.filter((listener) => isSame(port, listener)).map((listener) => takenWords(port, listener, vxlanOf(listener))));
   },
 });
 

@@ -8,6 +8,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { standingOf } from '../../facts/standing.ts';
 import type { UpgradeFacts } from '../../facts/upgrade/upgrade-facts.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
+import type { PartLists } from '../../model/part-lists.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 
 /** Where machines get missing packages of their distribution. */
@@ -35,10 +36,10 @@ export interface ManualFlagFact {
 export interface PreflightInput {
   readonly wide: {
     readonly endpoint: { readonly host: string; readonly port: number };
-    readonly metricsServer: boolean;
     readonly proxy?: ClusterWide['proxy'];
-    readonly network: { readonly plugin: ClusterWide['network']['plugin']; readonly podCIDR: string; readonly serviceCIDR: string };
+    readonly network: { readonly podCIDR: string; readonly serviceCIDR: string };
   };
+  readonly parts: PartLists;
   readonly nodes: readonly ExpectedNode[];
   /** The source has artifacts for these. */
   readonly architectures: readonly Architecture[];

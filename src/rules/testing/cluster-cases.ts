@@ -162,6 +162,7 @@ export const clusterCases: readonly BrokenCase[] = [
   ],
   ['a proxy that does not answer', broken.withProxy('w-1', { answers: false, why: 'Connection refused' }), 'proxy-upstreams', 'w-1', 'Connection refused'],
   ['CoreDNS on one node', withWorkload('coredns', { podNodes: ['w-1', 'w-1'] }), 'replicas-spread', undefined, 'all pods of kube-system/Deployment/coredns run on w-1'],
+  ['flannel without a ready pod', withWorkload('kube-flannel-ds', { ready: 0 }), 'addon-down', undefined, 'kube-flannel-ds has no pod that is ready'],
   ['one replica of CoreDNS', withWorkload('coredns', { ready: 1 }), 'replicas-spread', undefined, 'has 1 pods ready'],
   [
     'a node without policies',

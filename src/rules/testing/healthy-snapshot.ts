@@ -4,6 +4,7 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { PodAnswer, PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import { foreignObjects } from '../../model/foreign.ts';
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { ExpectedCluster, ExpectedNode } from '../verify/expected-cluster.ts';
@@ -21,8 +22,6 @@ export const healthyExpected: ExpectedCluster = {
     { name: 'cp-3', role: 'control-plane', address: '10.0.0.13' },
     { name: 'w-1', role: 'worker', address: '10.0.0.21' },
   ],
-  metricsServer: true,
-  network: { plugin: 'flannel', policy: 'enabled' },
 };
 
 const controlPlanes = healthyExpected.nodes.filter(({ role }) => role === 'control-plane');
@@ -156,6 +155,7 @@ export const healthyClusterFacts: ClusterFacts = {
     'kube-system/Deployment/coredns': spread,
     'kube-system/Deployment/metrics-server': spread,
     'kube-system/DaemonSet/kube-proxy': spread,
+    'kube-flannel/DaemonSet/kube-flannel-ds': spread,
     'kube-system/DaemonSet/kube-router-netpol': {
       ...spread,
       desired: healthyExpected.nodes.length,
@@ -194,6 +194,7 @@ export const healthyPodView: PodViewFacts = {
 /** A healthy cluster with three control planes and a worker. Each test breaks one thing in it. */
 export const healthyInput: VerifyInput = {
   expected: healthyExpected,
+  parts: plainLists(),
   snapshot: { hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [laneId(node.name), known(healthyHost(node))])), cluster: known(healthyClusterFacts) },
   reach: Object.fromEntries(healthyExpected.nodes.map(({ name }) => [name, known(healthyReach)])),
   podView: known(healthyPodView),

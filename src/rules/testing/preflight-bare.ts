@@ -5,6 +5,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import type { NetworkFacts, PortTry } from '../../facts/network/network-facts.ts';
 import type { Observed } from '../../facts/observed.ts';
 import { preflightWith } from '../../facts/testing/recorded-preflight.ts';
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
@@ -51,10 +52,10 @@ function networkOf(name: string): NetworkFacts {
 /** Four machines that are ready for a cluster. */
 export const readyInput: PreflightInput = {
   wide: {
-    metricsServer: true,
     endpoint: { host: 'api.demo.kubewright.internal', port: 7443 },
-    network: { plugin: 'flannel', podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
+    network: { podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
   },
+  parts: plainLists(),
   nodes: preflightNodes,
   architectures: ['amd64'],
   packages: { from: 'mirror' },

@@ -1,5 +1,6 @@
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import type { PreflightCase } from './preflight-cases.ts';
-import { readyInput, withMachine, withPreflight } from './preflight-bare.ts';
+import { withMachine, withPreflight } from './preflight-bare.ts';
 
 /** A machine that prints these lines in addition to its recording. */
 const withLines = (...lines: readonly string[]): PreflightCase[1] => withPreflight('w-1', ['', lines.join('\n')]);
@@ -79,7 +80,7 @@ export const leftoverCases: readonly PreflightCase[] = [
     'the same with another network plugin',
     {
       ...withLines('chain|ip filter FORWARD|forward|accept', `packet|ip filter FORWARD|${REJECT}`),
-      wide: { ...readyInput.wide, network: { ...readyInput.wide.network, plugin: 'none' } },
+      parts: plainLists({ plugin: 'none' }),
     },
     'packets-rejected',
     'warning',

@@ -14,6 +14,7 @@ import { podNetwork } from './pod-network.ts';
 import { podService } from './pod-service.ts';
 import { podsRejected } from './pods-rejected.ts';
 import { proxyUpstreams } from './proxy-upstreams.ts';
+import { replicasSpread } from './replicas-spread.ts';
 import { serviceStopped } from './service-stopped.ts';
 import type { VerifyRule } from './verify-input.ts';
 
@@ -46,7 +47,7 @@ const CAUSES: readonly Cause[] = [
   { rule: podsRejected, symptoms: ASKING_PODS, keepsPods: true },
   { rule: serviceStopped, symptoms: [nodeReady, nodeMetrics, networkPolicies, kubeletCertificate, proxyUpstreams], keepsPods: true },
   { rule: nodePressure, symptoms: [networkPolicies], keepsPods: true },
-  { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies], keepsPods: true },
+  { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies, replicasSpread], keepsPods: true },
 ];
 
 /** Rules that find fault with a control plane whose machine is lost. */
@@ -54,12 +55,15 @@ const OF_LOST_MACHINE: readonly VerifyRule[] = [apiReadyz, apiEndpointOfNode, et
 
 const isAmong = (rules: readonly VerifyRule[], code: string): boolean => rules.some((rule) => rule.code === code);
 
-/** Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`. */
-export function withoutSymptoms(results: readonly Judged[], lost: readonly string[] = []): readonly RuleResult[] {
+/** Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`. `nodes`: all nodes of the cluster. */
+export function withoutSymptoms(results: readonly Judged[], lost: readonly string[] = [], nodes: readonly string[] = []): readonly RuleResult[] {
   const ofLost = lost.map((node): Found => ({ rule: nodeReady, symptoms: OF_LOST_MACHINE, node }));
   const ofRules = results.flatMap(({ code, findings }) => {
     const cause = CAUSES.find(({ rule }) => rule.code === code);
-    return cause === undefined ? [] : findings.map(({ node }) => ({ ...cause, node }));
+    if (cause === undefined) return [];
+    // A cause on every node also explains findings about the whole cluster.
+    const isEverywhere = nodes.length > 0 && nodes.every((name) => findings.some(({ node }) => node === name));
+    return findings.map(({ node }) => ({ ...cause, node: isEverywhere ? undefined : node }));
   });
   const found = [...ofRules, ...ofLost];
   const isExplained = (node: string | undefined, causes: readonly Found[]): boolean => causes.some((cause) => cause.node === undefined || cause.node === node);

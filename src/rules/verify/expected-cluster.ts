@@ -1,5 +1,5 @@
 import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { Cluster, ClusterWide, Role } from '../../model/cluster.ts';
+import type { Cluster, Role } from '../../model/cluster.ts';
 
 /** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
 export interface ExpectedNode {
@@ -17,8 +17,6 @@ export interface ExpectedCluster {
   readonly name: string;
   readonly endpoint: { readonly host: string; readonly port: number };
   readonly nodes: readonly ExpectedNode[];
-  readonly metricsServer: boolean;
-  readonly network: Pick<ClusterWide['network'], 'plugin' | 'policy'>;
   /** Hours between two snapshots of etcd. Absent if control planes take none. */
   readonly snapshotsEveryHours?: number;
   /** Where control planes upload their snapshots. */
@@ -33,8 +31,6 @@ export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
       const zone = labels.openFor(name)[ZONE_LABEL];
       return { name, role, address: address.openFor(name), ...(zone !== undefined && { zone }) };
     }),
-    metricsServer: wide.metricsServer,
-    network: wide.network,
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
   };

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known } from '../../plan/fact.ts';
 import { withMember, withNode } from '../testing/broken-inputs.ts';
-import { healthyClusterFacts, healthyInput, healthyReach, withCluster } from '../testing/healthy-snapshot.ts';
+import { healthyClusterFacts, healthyInput, healthyPodView, healthyReach, withCluster } from '../testing/healthy-snapshot.ts';
 import { withoutSymptoms } from './causes.ts';
 import type { VerifyInput } from './verify-input.ts';
 import { verifyFindings } from './verify-rules.ts';
@@ -72,3 +73,14 @@ it('a node without its network plugin gets the command that installs it again', 
   expect(verifyFindings(withNode('w-1', { isReady: false, lacksNetwork: true })).findings.map(({ fix }) => fix)).toEqual([
     expect.stringContaining('kubectl -n kube-flannel delete pod --field-selector spec.nodeName=w-1'),
   ]));
+
+it('a cluster that waits for the network plugin of its user has only that finding', () => {
+  const pending = { annotations: {}, desired: 2, ready: 0, isRolledOut: false, podNodes: [] };
+  const nodes = Object.fromEntries(Object.entries(healthyClusterFacts.nodes).map(([name, node]) => [name, { ...node, isReady: false, lacksNetwork: true as const }]));
+  const input = withCluster({ nodes, workloads: { 'kube-system/Deployment/coredns': pending, 'kube-system/Deployment/metrics-server': pending } });
+  const podView = known({ ...healthyPodView, metrics: known({ nodes: [], complaint: 'Metrics API not available' }) });
+  const { findings } = verifyFindings({ ...input, podView, parts: plainLists({ plugin: 'none' }) });
+  expect(findings.map(({ code, node, fix }) => [code, node, fix])).toEqual(
+    Object.keys(nodes).map((node) => ['node-not-ready', node, 'install your network plugin, or read the log of its pod on the node']),
+  );
+});

@@ -16,7 +16,7 @@ export const nodeMetrics: VerifyRule = defineRule({
   why: 'kubectl top and horizontal autoscaling do not work, for that node or at all',
   fix: 'run kubectl -n kube-system logs deployment/metrics-server: it shows which node does not answer, and why',
   judge: (input: VerifyInput) =>
-    input.expected.metricsServer
+    input.parts.hasMetrics
       ? judgeSeen(input.podView, { what: 'metrics of the nodes' }, ({ metrics }) => judgeSeen(metrics, { what: 'metrics of the nodes' }, (seen) => judgeMetrics(seen, input)))
       : [],
 });

@@ -1,6 +1,5 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { hasQuorum } from '../../model/quorum.ts';
-import { flannelRestart } from '../flannel-restart.ts';
 import { defineRule, judgeSeen } from '../rule.ts';
 import type { Complaint } from '../rule.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -24,8 +23,7 @@ function ofLostNode(node: string, { etcdMembers }: ClusterFacts): Complaint {
 function complaintOf(node: string, cluster: ClusterFacts, input: VerifyInput): Complaint {
   if (lostNodes(input).includes(node)) return ofLostNode(node, cluster);
   if (cluster.nodes[node]?.lacksNetwork !== true) return { node, evidence: ['its condition Ready is not True'], fix: fixFor(node) };
-  const fix = input.expected.network.plugin === 'flannel' ? flannelRestart(node) : 'install your network plugin, or read the log of its pod on the node';
-  return { node, evidence: ['its condition Ready is not True, because the network plugin is not ready'], fix };
+  return { node, evidence: ['its condition Ready is not True, because the network plugin is not ready'], fix: input.parts.network.repair(node) };
 }
 
 /** Every node of the cluster is Ready. The rule `node-set` reports missing nodes. */

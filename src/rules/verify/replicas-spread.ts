@@ -6,7 +6,6 @@ import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 const COREDNS = 'kube-system/Deployment/coredns';
-const METRICS_SERVER = 'kube-system/Deployment/metrics-server';
 const REPLICAS = 2;
 
 function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: number, lost: readonly string[]): readonly Verdict[] {
@@ -18,7 +17,7 @@ function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: 
   const explained = workload.ready === 0 ? 0 : workload.podNodes.filter((node) => lost.includes(node)).length;
   return complainOf([
     ...(workload.ready + explained >= replicas ? [] : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
-    ...(hosts.size >= replicas ? [] : [`all pods of ${name} run on ${[...hosts].join(', ') || 'no node'}`]),
+    ...(hosts.size >= replicas || hosts.size === 0 ? [] : [`all pods of ${name} run on ${[...hosts].join(', ')}`]),
   ]);
 }
 
@@ -29,9 +28,10 @@ export const replicasSpread: VerifyRule = defineRule({
   title: 'a service that every node needs depends on one node',
   why: 'when that node fails, the whole cluster has no names or metrics until the pods run elsewhere',
   fix: 'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment NAME',
-  judge: ({ snapshot, expected }: VerifyInput) =>
+  judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
-      const able = expected.nodes.filter(({ name }) => takesSystemPods(nodes[name]?.taints ?? [])).length;
-      return [COREDNS, ...(expected.metricsServer ? [METRICS_SERVER] : [])].flatMap((name) => judgeWorkload(name, workloads[name], able, lostNodes({ snapshot, expected })));
+      // The rule `node-not-ready` reports nodes without a network. No pod can run there.
+      const able = expected.nodes.filter(({ name }) => takesSystemPods(nodes[name]?.taints ?? []) && nodes[name]?.lacksNetwork !== true).length;
+      return parts.workloads.filter(({ check }) => check === 'spread').flatMap(({ name }) => judgeWorkload(name, workloads[name], able, lostNodes({ snapshot, expected })));
     }),
 });

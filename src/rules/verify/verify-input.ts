@@ -2,6 +2,7 @@ import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import type { Observed } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import type { PartLists } from '../../model/part-lists.ts';
 import type { Rule } from '../rule.ts';
 import type { ExpectedCluster, ExpectedNode } from './expected-cluster.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
@@ -15,6 +16,7 @@ export interface IdentityInput {
 /** Input of all rules of `verify`. */
 export interface VerifyInput extends IdentityInput {
   readonly snapshot: Snapshot;
+  readonly parts: PartLists;
   /** The API servers that each host reaches, by node. */
   readonly reach: Readonly<Record<string, Observed<ReachFacts>>>;
   readonly podView: Observed<PodViewFacts>;

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { NO_FEATURES } from '../../model/features.ts';
+import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import { withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
@@ -19,7 +21,7 @@ describe('a healthy cluster', () => {
 
   it('of a version without network policies gives nothing to say', () => {
     const { snapshot } = clusterCases.find(([what]) => what === 'no policy controller')![1];
-    expect(verifyFindings({ ...healthyInput, expected: { ...healthyExpected, network: { plugin: 'flannel' } }, snapshot })).toEqual(nothing);
+    expect(verifyFindings({ ...healthyInput, parts: plainLists({ defaults: NO_FEATURES }), snapshot })).toEqual(nothing);
   });
 
   it('gives nothing to say without metrics-server, where none is wanted', () => {
@@ -27,11 +29,12 @@ describe('a healthy cluster', () => {
     const cluster = withCluster({
       workloads: {
         'kube-system/DaemonSet/kube-proxy': healthyKubeProxy,
+        'kube-flannel/DaemonSet/kube-flannel-ds': healthyKubeProxy,
         'kube-system/Deployment/coredns': { annotations: {}, desired: 2, ready: 2, isRolledOut: true, podNodes: ['cp-1', 'w-1'] },
       },
     }).snapshot;
-    const expected = { ...healthyExpected, metricsServer: false, network: { plugin: 'flannel', policy: 'disabled' } } as const;
-    expect(verifyFindings({ ...healthyInput, expected, podView, snapshot: cluster })).toEqual(nothing);
+    const parts = plainLists({ metricsServer: false, policy: 'disabled' });
+    expect(verifyFindings({ ...healthyInput, parts, podView, snapshot: cluster })).toEqual(nothing);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { RuleResult } from '../finding.ts';
 import { mergeResults } from '../rule.ts';
+import { addonDown } from './addon-down.ts';
 import { addonMissing } from './addon-missing.ts';
 import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
 import { apiEndpoints } from './api-endpoints.ts';
@@ -58,6 +59,7 @@ export const verifyRules: readonly VerifyRule[] = [
   apiReadyz,
   etcdAlarm,
   addonMissing,
+  addonDown,
   podsRejected,
   serviceStopped,
   nodePressure,
@@ -91,6 +93,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
     withoutSymptoms(
       verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) })),
       lostNodes(input),
+      input.expected.nodes.map(({ name }) => name),
     ),
   );
 }

@@ -2,6 +2,7 @@ import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import { judgeMachines } from '../../app/restore/judge-machines.ts';
 import type { Restoring } from '../../app/restore/restoring.ts';
 import { CLUSTER_CA, PKI_DIR, SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
+import { featuresOfVersion } from '../../model/features.ts';
 import { unknown } from '../../plan/fact.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../planners/restore/restoration.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
@@ -26,7 +27,7 @@ export function backupOf(world: SimWorld, loaded: LoadedCluster): () => Restorin
     bumpRevisions: 1,
     waitingPods: [],
     keyFiles: SHARED_PKI_FILES,
-    defaults: 3,
+    defaults: featuresOfVersion(3),
   } as const;
   return () => ({
     restoration,

@@ -7,6 +7,7 @@ import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/c
 import { statusScript } from '../../facts/observe/status-view.ts';
 import { printTexts } from '../../facts/probes/file-texts.ts';
 import type { Host } from '../../hosts/host.ts';
+import { watchedObjects } from '../../parts/lists-of.ts';
 
 /** Part of everything that the hostile machine invents. If it appears elsewhere, something got through. */
 export const EVIL = 'evil6666';
@@ -66,7 +67,7 @@ export function hostile(host: Host, { poses, says, manner, lock, ca }: Behaviour
     if (manner === 'says no JSON') return `${EVIL}\n{{{`;
     if (manner === 'says too much') return JSON.stringify({ identity: base64(EVIL.repeat(MUCH / EVIL.length)) });
     if (script.includes('/readyz')) return poses ? 'ok' : 'no';
-    if ([clusterScript(), overviewScript(), etcdScript(), statusScript()].includes(script))
+    if ([clusterScript(watchedObjects()), overviewScript(), etcdScript(), statusScript()].includes(script))
       return poses ? falseCluster(await honest().read(script, options)) : host.read(script, options);
     const answer = JSON.parse(await host.read(script, options)) as Sections;
     const lines = {

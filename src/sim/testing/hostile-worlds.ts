@@ -1,6 +1,7 @@
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { overviewScript, clusterScript, etcdScript } from '../../facts/observe/cluster-script.ts';
 import type { Host } from '../../hosts/host.ts';
+import { watchedObjects } from '../../parts/lists-of.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from '../deployment.ts';
 import { encodeNoCluster } from '../encode-cluster.ts';
@@ -33,7 +34,8 @@ export function breakInto(world: SimWorld, name: string, behaviour: Behaviour, {
       ? host
       : {
           ...host,
-          read: async (script, options) => ([clusterScript(), overviewScript(), etcdScript()].includes(script) ? encodeNoCluster('down') : host.read(script, options)),
+          read: async (script, options) =>
+            [clusterScript(watchedObjects()), overviewScript(), etcdScript()].includes(script) ? encodeNoCluster('down') : host.read(script, options),
         };
   };
 }

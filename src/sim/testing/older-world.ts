@@ -1,5 +1,6 @@
 import { KUBELET_SERVING_CERTIFICATE, KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { NO_FEATURES } from '../../model/features.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
 import { sharedText } from '../../planners/documents/shared-text.ts';
@@ -14,8 +15,8 @@ import type { SimWorld } from '../sim-world.ts';
 export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
   const { cluster } = world;
   if (cluster === undefined) throw new Error('there is no cluster');
-  const configuration = sharedText(clusterConfiguration(wide, 1));
-  const kubelet = sharedText(kubeletConfiguration(wide, 1));
+  const configuration = sharedText(clusterConfiguration(wide, NO_FEATURES));
+  const kubelet = sharedText(kubeletConfiguration(wide, NO_FEATURES));
   for (const { name, role, address } of nodes) {
     const machine = world.machine(name);
     const advertiseAddress = address.openFor(name);

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NO_FEATURES } from '../../../src/model/features.ts';
 import { metricsServerObjects } from '../../../src/parts/addons/metrics-server/metrics-server-objects.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { read } from '../on-machine.ts';
@@ -56,7 +57,7 @@ export async function operatorBy({ kubeconfig }: KubeadmCluster, { address }: Ma
 
 async function applyAddons(operator: OperatorKubectl, directory: string): Promise<void> {
   const file = join(directory, 'addons.json');
-  const metricsServer = { apiVersion: 'v1', kind: 'List', items: metricsServerObjects(testedRelease(), { isSingleNode: false, defaults: 1 }) };
+  const metricsServer = { apiVersion: 'v1', kind: 'List', items: metricsServerObjects(testedRelease(), { isSingleNode: false, defaults: NO_FEATURES }) };
   writeFileSync(file, `${JSON.stringify(flannelManifest())}\n${JSON.stringify(metricsServer)}\n`);
   await kubectl(operator, 'apply', '--filename', file);
 }

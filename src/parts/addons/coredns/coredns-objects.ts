@@ -1,4 +1,4 @@
-import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import type { Features } from '../../../model/features.ts';
 import { sharedDocument } from '../../../model/scope.ts';
 import type { SharedDocument } from '../../../model/scope.ts';
 import { spreadOverNodes } from '../spread.ts';
@@ -7,7 +7,7 @@ export const COREDNS_WORKLOAD = 'kube-system/Deployment/coredns';
 
 interface DnsCluster {
   readonly isSingleNode: boolean;
-  readonly defaults: DefaultsVersion;
+  readonly defaults: Features;
 }
 
 /**
@@ -21,7 +21,7 @@ const READINESS = { containers: [{ name: 'coredns', readinessProbe: { periodSeco
  * is Ready, so that no replica starts in the wrong place.
  */
 export function coreDnsObjects({ isSingleNode, defaults }: DnsCluster): readonly SharedDocument[] {
-  const spec = { topologySpreadConstraints: [spreadOverNodes({ 'k8s-app': 'kube-dns' }, isSingleNode)], ...(defaults > 1 && READINESS) };
+  const spec = { topologySpreadConstraints: [spreadOverNodes({ 'k8s-app': 'kube-dns' }, isSingleNode)], ...(defaults.has('quick-dns-readiness') && READINESS) };
   return [
     sharedDocument({
       apiVersion: 'apps/v1',

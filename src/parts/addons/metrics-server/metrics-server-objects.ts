@@ -1,18 +1,11 @@
 import type { Release } from '../../../catalogue/release.ts';
-import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import type { Features } from '../../../model/features.ts';
 import { sharedDocument } from '../../../model/scope.ts';
 import type { SharedDocument } from '../../../model/scope.ts';
 import { spreadOverNodes } from '../spread.ts';
 
 const NAMESPACE = 'kube-system';
 export const METRICS_SERVER_WORKLOAD = `${NAMESPACE}/Deployment/metrics-server`;
-/** Objects that are applied with metrics-server, as names for kubectl. The APIService is deleted first: without its pods, it would slow down every look at the API. */
-export const METRICS_SERVER_COMPANIONS = [
-  'apiservice/v1beta1.metrics.k8s.io',
-  ...['clusterrole/system:aggregated-metrics-reader', 'clusterrole/system:metrics-server'],
-  ...['clusterrolebinding/metrics-server:system:auth-delegator', 'clusterrolebinding/system:metrics-server', 'rolebinding/metrics-server-auth-reader'],
-  ...['poddisruptionbudget/metrics-server', 'service/metrics-server', 'serviceaccount/metrics-server'],
-];
 const RBAC = 'rbac.authorization.k8s.io';
 const LABELS = { 'k8s-app': 'metrics-server' } as const;
 const METADATA = { name: 'metrics-server', namespace: NAMESPACE, labels: LABELS } as const;
@@ -20,7 +13,7 @@ const SUBJECTS = [{ kind: 'ServiceAccount', name: 'metrics-server', namespace: N
 
 interface MeteredCluster {
   readonly isSingleNode: boolean;
-  readonly defaults: DefaultsVersion;
+  readonly defaults: Features;
 }
 
 /** metrics-server with two replicas on different nodes, as in its own documentation for high availability. The last document is the Deployment. */
@@ -101,11 +94,8 @@ function serviceObjects(): readonly SharedDocument[] {
 
 const ARGS = ['--cert-dir=/tmp', '--secure-port=10250', '--kubelet-preferred-address-types=InternalIP', '--kubelet-use-node-status-port', '--metric-resolution=15s'] as const;
 
-/**
- * With the first version of the defaults, kubelets sign their serving certificates themselves, and nobody can verify them. With later ones, metrics-server verifies them with the
- * CA of its service account.
- */
-const argsOf = (defaults: DefaultsVersion) => (defaults > 1 ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const));
+/** Nobody can verify serving certificates that kubelets sign themselves. Those of the cluster's CA metrics-server verifies with the CA of its service account. */
+const argsOf = (defaults: Features) => (defaults.has('signed-kubelet-certificates') ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const));
 
 function deployment(image: Release['images']['metrics-server'], { isSingleNode, defaults }: MeteredCluster): SharedDocument {
   const probe = <const P extends '/livez' | '/readyz', const D extends number>(path: P, delay: D) =>

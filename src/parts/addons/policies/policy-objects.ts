@@ -11,8 +11,6 @@ const LABELS = { 'k8s-app': NAME } as const;
 const RBAC = 'rbac.authorization.k8s.io';
 
 export const POLICY_WORKLOAD = `${NAMESPACE}/DaemonSet/${NAME}`;
-/** Objects that are applied with the controller, as names for kubectl. */
-export const POLICY_COMPANIONS = ['configmap', 'serviceaccount', 'clusterrolebinding', 'clusterrole'].map((kind) => `${kind}/${NAME}`);
 
 /** Runs kube-router's policy controller on every node. It enforces NetworkPolicies next to flannel. The last document is the DaemonSet. */
 export function policyObjects(wide: ClusterWide, release: Release): readonly SharedDocument[] {

@@ -1,6 +1,6 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
-import type { DefaultsVersion } from '../../../model/defaults-version.ts';
+import type { Features } from '../../../model/features.ts';
 import { sharedDocument, sharedJson, text } from '../../../model/scope.ts';
 import type { SharedDocument } from '../../../model/scope.ts';
 
@@ -17,7 +17,7 @@ const CNI_CONFIG = sharedDocument({
 });
 
 /** flannel with vxlan, as in its own documentation for Kubernetes. The last document is the DaemonSet. */
-export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release, defaults: DefaultsVersion): readonly SharedDocument[] {
+export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release, defaults: Features): readonly SharedDocument[] {
   const metadata = { name: 'flannel', namespace: NAMESPACE } as const;
   const rbac = 'rbac.authorization.k8s.io';
   return [
@@ -119,8 +119,8 @@ function installer(images: Release['images']) {
 /** By default, flanneld starts iptables for each of its rules every 5 s, to see whether the rule is still there. kube-proxy checks its own every 30 s. */
 const RARER_CHECKS = '--iptables-resync=30';
 
-function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'], defaults: DefaultsVersion): SharedDocument {
-  const isRecent = defaults >= 4;
+function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'], defaults: Features): SharedDocument {
+  const isQuick = defaults.has('quick-flannel-start');
   const labels = { app: 'flannel' } as const;
   const hostPath = <const N extends string, const P extends string>(name: N, path: P) => ({ name, hostPath: { path } }) as const;
   return sharedDocument({
@@ -136,7 +136,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'],
           priorityClassName: 'system-node-critical',
           serviceAccountName: 'flannel',
           tolerations: [{ operator: 'Exists', effect: 'NoSchedule' }],
-          ...(!isRecent && { initContainers: initContainers(images) }),
+          ...(!isQuick && { initContainers: initContainers(images) }),
           containers: [
             {
               name: 'kube-flannel',
@@ -144,7 +144,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'],
               imagePullPolicy: 'IfNotPresent',
               command: ['/opt/bin/flanneld'],
               // The node's own address, not that of its default route. Machines with several networks would announce the wrong one.
-              args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)', ...(isRecent ? ([RARER_CHECKS] as const) : [])],
+              args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)', ...(isQuick ? ([RARER_CHECKS] as const) : [])],
               resources: { requests: { cpu: '100m', memory: '50Mi' } },
               securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
               env: environment(endpoint),
@@ -154,7 +154,7 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'],
                 { name: 'xtables-lock', mountPath: '/run/xtables.lock' },
               ],
             },
-            ...(isRecent ? [installer(images)] : []),
+            ...(isQuick ? [installer(images)] : []),
           ],
           volumes: [
             hostPath('run', '/run/flannel'),

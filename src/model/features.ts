@@ -1,0 +1,64 @@
+/**
+ * Defaults that not every cluster has, by the name that `spec.defaults` takes. A running cluster keeps the features of its creation until its file asks for more. The number is
+ * the first version of the defaults with the feature. It exists only for the record in the cluster: all other code asks for names.
+ */
+const SINCE = {
+  'audit-log': 2,
+  'no-profiling': 2,
+  'short-lived-tokens': 2,
+  'signed-kubelet-certificates': 2,
+  'seccomp-default': 2,
+  'private-files': 2,
+  'network-policies': 2,
+  'quick-dns-readiness': 2,
+  'encrypted-secrets': 3,
+  'rare-container-stats': 3,
+  'kube-proxy-cpu-request': 4,
+  'quick-flannel-start': 4,
+} as const;
+
+export type Feature = keyof typeof SINCE;
+type Version = 1 | (typeof SINCE)[Feature];
+export type Features = ReadonlySet<Feature>;
+
+export const featureNames = Object.keys(SINCE) as readonly Feature[];
+
+/** The features of a version of the defaults. Version 1 has none. */
+export function featuresOfVersion(version: number): Features {
+  return new Set(featureNames.filter((name) => SINCE[name] <= version));
+}
+
+/** New clusters get all features. */
+export const ALL_FEATURES: Features = new Set(featureNames);
+export const NO_FEATURES: Features = new Set();
+
+/** Every version of the defaults, the newest first. */
+export const defaultsVersions: readonly Version[] = [...new Set<Version>([1, ...Object.values(SINCE)])].toReversed();
+
+/** `spec.defaults`. The number 2 stands for all features of that version. */
+export type AskedFeatures = 2 | readonly Feature[];
+
+/** The features of a running cluster, together with those that its file asks for. */
+export function withAsked(held: Features, asked: AskedFeatures = []): Features {
+  return new Set([...held, ...(typeof asked === 'number' ? featuresOfVersion(asked) : asked)]);
+}
+
+/** Features as a cluster records them. Earlier versions of kubewright read only the number. */
+export interface FeatureRecord {
+  /** The newest version of which the cluster has all features. Absent for version 1. */
+  readonly defaults?: Version;
+  /** Features of later versions. Absent if there are none. */
+  readonly features?: readonly Feature[];
+}
+
+export function recordOf(features: Features): FeatureRecord {
+  const version = defaultsVersions.find((each) => [...featuresOfVersion(each)].every((name) => features.has(name))) ?? 1;
+  const later = featureNames.filter((name) => features.has(name) && SINCE[name] > version);
+  return { ...(version > 1 && { defaults: version }), ...(later.length > 0 && { features: later }) };
+}
+
+/** Reads a record. It ignores what only a later kubewright knows. */
+export function featuresOfRecord({ defaults, features }: { readonly defaults?: unknown; readonly features?: unknown }): Features {
+  const named = featureNames.filter((name) => Array.isArray(features) && features.includes(name));
+  return withAsked(featuresOfVersion(typeof defaults === 'number' ? defaults : 1), named);
+}

@@ -1,0 +1,28 @@
+import { objectRefs } from '../../object-refs.ts';
+import type { Addon } from '../../part.ts';
+import { POLICY_WORKLOAD, policyObjects, policyRemovalObjects } from './policy-objects.ts';
+
+const KINDS = ['ConfigMap', 'ServiceAccount', 'ClusterRoleBinding', 'ClusterRole', 'DaemonSet'] as const;
+
+/** Enforces NetworkPolicies next to a network plugin that does not. */
+export const policies: Addon = {
+  name: 'network-policies',
+  owner: 'kubewright',
+  title: 'the network policy controller',
+  steps: { install: 'enforce network policies', remove: 'stop enforcing network policies' },
+  // Older clusters may have policies that never had an effect, so they enforce them only if the file asks for it.
+  isWanted: ({ wide: { network }, defaults }, plugin) => plugin.lacksPolicies && (network.policy === undefined ? defaults.has('network-policies') : network.policy === 'enabled'),
+  artifacts: {
+    nodeImages: ['kube-router'],
+    archive: { name: 'images-policy', why: 'which the cluster needs to enforce NetworkPolicies', otherwise: ', or write policy: disabled under spec.network in the cluster file' },
+  },
+  objects: objectRefs(
+    'kube-system',
+    KINDS.map((kind) => [kind, 'kube-router-netpol']),
+  ),
+  workloads: [{ name: POLICY_WORKLOAD, check: 'policies', isOfNetwork: true }],
+  leftovers: { chains: ['KUBE-ROUTER-FORWARD', 'KUBE-ROUTER-INPUT', 'KUBE-ROUTER-OUTPUT'] },
+  documents: ({ wide, release }) => policyObjects(wide, release),
+  // Without the controller, its rules would remain on the nodes.
+  cleanup: { title: 'pods that remove the rules of network policies', documents: ({ release }) => policyRemovalObjects(release) },
+};

@@ -1,0 +1,42 @@
+import type { ImageRole } from '../catalogue/release.ts';
+import type { NodePort } from '../model/node-ports.ts';
+import type { PartLists, Watched } from '../model/part-lists.ts';
+import type { OwnArchive, Part } from './part.ts';
+import { allOf, everyAppliedPart } from './parts-of.ts';
+import type { Parts } from './parts-of.ts';
+
+/** The lists that rules judge a cluster by. */
+export function listsOf(parts: Parts): PartLists {
+  const all = allOf(parts);
+  return {
+    ports: merged(all.flatMap(({ ports = [] }) => ports)),
+    workloads: all.flatMap(({ owner, workloads = [] }) => (owner === 'kubewright' ? workloads : [])),
+    network: parts.network,
+    hasMetrics: parts.addons.some(({ hasMetrics }) => hasMetrics === true),
+  };
+}
+
+/** A part may list the port of another one, if it needs that port from all nodes. */
+function merged(ports: readonly NodePort[]): readonly NodePort[] {
+  const byNumber = new Map<string, NodePort>();
+  for (const port of ports) {
+    const key = `${port.port}/${port.protocol}`;
+    if (byNumber.get(key)?.from !== 'all') byNumber.set(key, port);
+  }
+  return [...byNumber.values()];
+}
+
+/** What a look at any cluster reads. It comes before the parts are known, because the cluster's record decides about some of them. */
+export function watchedObjects(): Watched {
+  const all = everyAppliedPart();
+  return { objects: all.flatMap(({ objects = [] }) => objects), workloads: all.flatMap(({ workloads = [] }) => workloads.map(({ name }) => name)) };
+}
+
+/** DaemonSets whose pods a new node needs before it can take others. A cluster may lack some of them. */
+export function networkWorkloads(): readonly string[] {
+  return everyAppliedPart().flatMap(({ workloads = [] }) => workloads.flatMap(({ name, isOfNetwork }) => (isOfNetwork === true ? [name] : [])));
+}
+
+export const nodeImagesOf = (parts: Parts): readonly ImageRole[] => allOf(parts).flatMap(({ artifacts }) => artifacts?.nodeImages ?? []);
+export const archivesOf = (parts: readonly Part[]): readonly OwnArchive[] => parts.flatMap(({ artifacts }) => artifacts?.archive ?? []);
+export const programsOf = ({ artifacts }: Part): readonly string[] => artifacts?.programs ?? [];

@@ -1,0 +1,53 @@
+import type { ClusterWide } from '../model/cluster.ts';
+import { builtInAddons } from './addons/built-in-addons.ts';
+import { coreDns } from './addons/coredns/coredns.ts';
+import { kubeProxy, usersKubeProxy } from './addons/kube-proxy/kube-proxy.ts';
+import { localProxy } from './endpoint/local-proxy.ts';
+import { stackedEtcd } from './etcd/stacked-etcd.ts';
+import { controlPlane, kubelet } from './kubernetes.ts';
+import { flannel } from './network/flannel/flannel.ts';
+import { usersPlugin } from './network/users-plugin.ts';
+import type { Addon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
+import { containerd } from './runtime/containerd.ts';
+
+/** What one cluster is made of. */
+export interface Parts {
+  readonly etcd: Part;
+  readonly runtime: Part;
+  readonly endpoint: Part;
+  readonly kubeProxy: AppliedPart;
+  readonly network: NetworkPlugin;
+  readonly dns: AppliedPart;
+  readonly addons: readonly Addon[];
+  /** Add-ons that are switched off. A plan removes them if kubewright has installed them. */
+  readonly unwanted: readonly Addon[];
+}
+
+export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = { flannel, none: usersPlugin };
+
+/** The only place that turns the settings of a cluster into its parts. */
+export function partsOf(choices: Choices): Parts {
+  const { wide } = choices;
+  const network = networkPlugins[wide.network.plugin];
+  const isWanted = (addon: Addon): boolean => (addon.key === undefined || wide.addons[addon.key] === true) && addon.isWanted?.(choices, network) !== false;
+  return {
+    etcd: stackedEtcd,
+    runtime: containerd,
+    endpoint: localProxy(wide.endpoint),
+    kubeProxy: network.owner === 'user' ? usersKubeProxy : kubeProxy,
+    network,
+    dns: coreDns,
+    addons: builtInAddons.filter(isWanted),
+    unwanted: builtInAddons.filter((addon) => !isWanted(addon)),
+  };
+}
+
+/** The parts that a cluster has. */
+export function allOf(parts: Parts): readonly Part[] {
+  return [controlPlane, parts.etcd, parts.runtime, kubelet, parts.endpoint, parts.kubeProxy, parts.network, parts.dns, ...parts.addons];
+}
+
+/** Every part with objects that any cluster can have. */
+export function everyAppliedPart(): readonly AppliedPart[] {
+  return [kubeProxy, ...Object.values(networkPlugins), coreDns, ...builtInAddons];
+}
