@@ -28,6 +28,7 @@ interface Outcome extends Drawn {
 const stepShape = fc.record({
   lane: fc.integer({ min: -1, max: 3 }),
   needs: fc.array(fc.record({ back: fc.nat(7), when: fc.constantFrom<Need['when'][]>('succeeded', 'succeeded', 'finished') }), { maxLength: 3 }),
+  takesDown: fc.subarray(['etcd', 'api'], { maxLength: 1 }),
   takesMs: fc.integer({ min: 0, max: 500 }),
   fails: fc.oneof({ weight: 4, arbitrary: fc.constant(false) }, { weight: 1, arbitrary: fc.constant(true) }),
   gate: fc.option(fc.record({ opensAtMs: fc.nat(800), deadlineMs: fc.nat(600), refuses: fc.boolean() }), { freq: 5 }),
@@ -43,7 +44,7 @@ const drawn: fc.Arbitrary<Drawn> = fc.record({
         const needs = shape.needs.flatMap(({ back, when }): Need[] => (index - 1 - back >= 0 ? [{ step: `s-${index - 1 - back}`, when: when }] : []));
         const on: FakeStep['on'] = shape.lane < 0 ? { anyOf: 'pool' } : fakeStep('', { lane: `n-${shape.lane}` }).on;
         const actions: FakeStep['actions'] = shape.isProof ? [] : [{ role: 'goal', action: { takesMs: shape.takesMs, fails: shape.fails } }];
-        return fakeStep(`s-${index}`, { on, needs, actions, gates: shape.gate === null ? [] : [shape.gate] });
+        return fakeStep(`s-${index}`, { on, needs, actions, takesDown: shape.takesDown, gates: shape.gate === null ? [] : [shape.gate] });
       }),
     )
     .chain((steps) => fc.shuffledSubarray(steps, { minLength: steps.length })),
@@ -103,6 +104,16 @@ function onePerLane({ world, lanes }: Outcome): boolean {
   });
 }
 
+function oneDownAtATime({ world, steps }: Outcome): boolean {
+  const down = new Set<string>();
+  return world.seen.every(({ what, step }) => {
+    const [word] = steps.find(({ id }) => id === step)!.takesDown!;
+    if (word === undefined) return true;
+    if (what !== 'began') return down.delete(word);
+    return !down.has(word) && down.add(word).has(word);
+  });
+}
+
 function atMostOnce(outcome: Outcome): boolean {
   return new Set(began(outcome)).size === began(outcome).length;
 }
@@ -138,6 +149,7 @@ function stopsOnAbort({ world, steps, abortAtMs }: Outcome): boolean {
 const properties: readonly (readonly [string, (outcome: Outcome) => boolean])[] = [
   ['no step begins before its needs hold', needsHold],
   ['one step at a time per lane, and no more than allowed', onePerLane],
+  ['no two steps take down the same thing at the same time', oneDownAtATime],
   ['each step begins at most once', atMostOnce],
   ['cleaners run, whatever became of the others', cleanersRun],
   ['counts and ends are right', countsAreRight],
@@ -163,6 +175,7 @@ const succeededAll = (board: AnyBoard): AnyBoard => ({
 const mutants: readonly (readonly [string, (board: AnyBoard) => Moves<FakeStep>, (outcome: Outcome) => boolean])[] = [
   ['ignores needs', (board) => ({ ...nextMoves(board), ...(nextMoves(board).skip.length === 0 && { start: nextMoves(succeededAll(board)).start }) }), needsHold],
   ['runs two per lane', (board) => nextMoves({ ...board, busy: new Set() }), onePerLane],
+  ['forgets what is down', (board) => nextMoves({ ...board, down: new Set() }), oneDownAtATime],
   ['forgets the limit', (board) => nextMoves({ ...board, room: Infinity }), onePerLane],
   [
     'forgets cleaners',

@@ -20,6 +20,8 @@ export class Run<A, G> {
   readonly #context: RunContext<A, G>;
   readonly #board: Scoreboard<Step<A, G>>;
   readonly #busy = new Set<LaneId>();
+  /** A step holds what it takes down from before its gates, so that they judge what the previous step has left. */
+  readonly #down = new Set<string>();
   readonly #awaited = new Map<string, readonly LaneId[]>();
   #running = 0;
   /** The error that `emit` threw. No more steps start, and the run ends with it. */
@@ -63,7 +65,7 @@ export class Run<A, G> {
       const room = lanes - this.#running;
       const stage = stageOf(stop);
       const open = stage === 'running' ? due : pending;
-      const { skip, start } = moves({ steps, open, states, causes, busy: this.#busy, awaited: this.#awaited, room, stage });
+      const { skip, start } = moves({ steps, open, states, causes, busy: this.#busy, down: this.#down, awaited: this.#awaited, room, stage });
       this.#guard(() => skip.forEach(({ step, cause }) => this.#board.skip(step, cause)));
       for (const step of start) this.#launch(step);
       if (skip.length === 0) return;
@@ -76,9 +78,12 @@ export class Run<A, G> {
     this.#running += 1;
     const lane = 'lane' in step.on ? step.on.lane : undefined;
     if (lane !== undefined) this.#busy.add(lane);
+    const { takesDown = [] } = step;
+    for (const what of takesDown) this.#down.add(what);
     void this.#runOn(step, lane)
       .catch((error: unknown) => this.#note(error))
       .finally(() => {
+        for (const what of takesDown) this.#down.delete(what);
         this.#running -= 1;
         this.#wake();
       });

@@ -16,6 +16,8 @@ export interface Board<S extends AnyStep> {
   /** Why steps were skipped. */
   readonly causes: ReadonlyMap<string, SkipCause>;
   readonly busy: ReadonlySet<LaneId>;
+  /** What the running steps take down. */
+  readonly down: ReadonlySet<string>;
   /** Steps of a pool that wait for busy lanes. They choose again when one of these is free. */
   readonly awaited: ReadonlyMap<string, readonly LaneId[]>;
   /** How many more steps may run at the same time. */
@@ -46,11 +48,15 @@ export function nextMoves<S extends AnyStep>(board: Board<S>): Moves<S> {
 
 function chooseStarts<S extends AnyStep>(board: Board<S>): readonly S[] {
   const busy = new Set(board.busy);
+  const down = new Set(board.down);
   const start: S[] = [];
   for (const id of board.open) {
     if (start.length >= board.room) break;
     const step = board.steps.get(id);
     if (step === undefined || !isFree(step, busy, board.awaited) || !step.needs.every((need) => isSettled(board, need.step))) continue;
+    const { takesDown = [] } = step;
+    if (takesDown.some((what) => down.has(what))) continue;
+    for (const what of takesDown) down.add(what);
     if ('lane' in step.on) busy.add(step.on.lane);
     start.push(step);
   }

@@ -13,11 +13,20 @@ function step(id: string, fields: Partial<Step<Content, undefined>> = {}): Step<
 }
 
 const after = (when: Need['when'], ...ids: string[]): readonly Need[] => ids.map((id) => ({ step: id, when }));
+const down = (id: string, what: string, needs: readonly Need[] = []) => step(id, { takesDown: [what], needs });
 const using = (content: Content): Step<Content, undefined>['actions'] => [{ role: 'goal', action: content }];
 const problemsOf = (steps: Plan<Content, undefined>['steps'], texts: Plan<Content, undefined>['texts'] = {}): string[] =>
   checkPlan({ desired: '', basis: [], steps, texts }, references).map(({ step: id, problem }) => `${id} ${problem}`);
 
 it.each([
+  ['steps that take down the same thing, one after another', [down('a', 'etcd'), step('b', { needs: after('succeeded', 'a') }), down('c', 'etcd', after('succeeded', 'b'))], []],
+  ['steps that take down different things', [down('a', 'etcd'), down('b', 'scheduler')], []],
+  ['steps that take down the same thing in any order', [down('a', 'etcd'), down('b', 'etcd')], ['b takes down etcd, and does not wait for a, which does too']],
+  [
+    'a step that takes down what a failed one may have left down',
+    [down('a', 'etcd'), down('b', 'etcd', after('finished', 'a'))],
+    ['b takes down etcd, and does not wait for a, which does too'],
+  ],
   [
     'a well-formed plan',
     [step('use', { needs: after('succeeded', 'mid'), actions: using([token]) }), step('mid', { needs: after('succeeded', 'make') }), step('make', { provides: [token.slot] })],

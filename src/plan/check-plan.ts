@@ -1,4 +1,5 @@
 import type { Plan, Slot, SlotId, Step, TextRef } from './plan.ts';
+import { waitsFor } from './waits-for.ts';
 
 /** One reason why a plan must not run. It is always a bug in the planner. */
 export interface PlanProblem {
@@ -22,7 +23,20 @@ export function checkPlan<A, G>(plan: Plan<A, G>, references: References<A>, giv
   const settled = new Set(ordered);
   const looped = plan.steps.filter((step) => !settled.has(step));
   if (looped.length > 0) return looped.map((step) => ({ step: step.id, problem: 'needs itself, directly or through other steps' }));
-  return [...checkProviders(plan.steps), ...checkSlots(ordered, references, given)];
+  return [...checkProviders(plan.steps), ...checkSlots(ordered, references, given), ...checkExclusion(ordered)];
+}
+
+/** The engine keeps steps apart that take down the same thing. Only needs decide which comes first, and keep the second from starting after the first has failed. */
+function checkExclusion(ordered: readonly Step<unknown, unknown>[]): readonly PlanProblem[] {
+  const steps = new Map(ordered.map((step) => [step.id, step]));
+  const last = new Map<string, string>();
+  return ordered.flatMap(({ id, needs, takesDown = [] }) =>
+    takesDown.flatMap((what) => {
+      const other = last.get(what);
+      last.set(what, id);
+      return other === undefined || waitsFor(needs, other, steps) ? [] : [{ step: id, problem: `takes down ${what}, and does not wait for ${other}, which does too` }];
+    }),
+  );
 }
 
 function checkIds(steps: readonly Step<unknown, unknown>[]): readonly PlanProblem[] {

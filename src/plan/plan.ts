@@ -44,6 +44,8 @@ export interface Step<A, G> {
   readonly on: { readonly lane: LaneId } | { readonly anyOf: string };
   readonly needs: readonly Need[];
   readonly provides: readonly SlotId[];
+  /** What may not work while the step runs, in the planner's own words. Steps with a word in common never run at the same time. */
+  readonly takesDown?: readonly string[];
   /** Checked on fresh facts right before the step. A step without actions is a proof: it only checks its gates. */
   readonly gates: readonly G[];
   readonly actions: readonly Planned<A>[];
