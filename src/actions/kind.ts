@@ -3,6 +3,7 @@ import type { View } from '../facts/snapshot.ts';
 import type { Reading } from '../plan/fact.ts';
 import type { ReportedKind } from '../model/reported.ts';
 import type { Content, Slot, TextRef } from '../plan/plan.ts';
+import type { Disruption } from './disruption.ts';
 
 /** Exit code of a script that finds its host different from what the plan saw. */
 export const DRIFTED_EXIT = 75;
@@ -55,6 +56,8 @@ export interface MeansKind<A> {
   readonly lasts?: (action: A) => Duration;
   readonly blobs?: (action: A) => readonly BlobRef[];
   readonly provides?: (action: A) => readonly ProvidedSlot[];
+  /** Only for kinds that disturb a control plane that works. Kinds that stop all of them on purpose, as in a reset, have none. */
+  readonly disrupts?: (action: A) => readonly Disruption[];
   /** The action needs new pods, or ends pods that are then replaced. */
   readonly startsPods?: true;
   /** Facts after the action, as far as they are known before it. Absent if they stay the same. */

@@ -2,6 +2,7 @@ import type { Action, ActionByKind, ActionKind } from './action.ts';
 import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
 import type { Reading } from '../plan/fact.ts';
+import type { Disruption } from './disruption.ts';
 import type { ActionDetails, ActionScript, BlobRef, Duration, Kind, MeansKind, Progress, ProvidedSlot } from './kind.ts';
 import { registry } from './registry.ts';
 
@@ -58,6 +59,10 @@ export class BoundKind {
 
   provides(): readonly ProvidedSlot[] {
     return this.#kind.provides?.(this.#action) ?? [];
+  }
+
+  disrupts(): readonly Disruption[] {
+    return this.#kind.disrupts?.(this.#action) ?? [];
   }
 
   startsPods(): boolean {

@@ -5,6 +5,7 @@ import { apiClientsRestartedKind } from './kinds/api-clients-restarted.ts';
 import { caRotationEndedKind, saKeyRotationEndedKind } from './kinds/ca-rotation-ended.ts';
 import { casProvenKind } from './kinds/cas-proven.ts';
 import { controlPlaneCasKind } from './kinds/control-plane-cas.ts';
+import { etcdHandedOverKind } from './kinds/etcd-handed-over.ts';
 import { kubeletCasKind } from './kinds/kubelet-cas.ts';
 import { newCasKind } from './kinds/new-cas.ts';
 import { podCasKind } from './kinds/pod-cas.ts';
@@ -108,6 +109,7 @@ export const registry = {
   'etcd-alarm-absent': etcdAlarmAbsentKind,
   'etcd-compacted': etcdCompactedKind,
   'etcd-defragmented': etcdDefragmentedKind,
+  'etcd-handed-over': etcdHandedOverKind,
   'etcd-restored': etcdRestoredKind,
   file: fileKind,
   'given-back': givenBackKind,

@@ -38,6 +38,7 @@ const step = z.strictObject({
   title: z.string(),
   why: z.string(),
   needs: z.array(z.strictObject({ step: z.string(), when: z.enum(['succeeded', 'finished']) })).readonly(),
+  takesDown: z.array(z.string()).readonly().optional().describe('parts of a control plane that may not work meanwhile; steps with one in common run one after another'),
   gates: z.array(z.string()).readonly().optional().describe('conditions right before the step, as text'),
   effect: z.json(),
   actions: z.array(action).readonly(),

@@ -1,9 +1,11 @@
 import type { Action } from '../actions/action.ts';
 import { clusterKey } from '../facts/keys.ts';
 import { networkWorkloads } from '../parts/lists-of.ts';
-import type { Need, Planned } from '../plan/plan.ts';
+import type { Planned } from '../plan/plan.ts';
+import type { DraftNeed, StepHandle } from './board/step-handle.ts';
+import { after } from './board/step-handle.ts';
 import type { DraftBoard } from './draft-board.ts';
-import { CONTROL_PLANES, after, means } from './step-types.ts';
+import { CONTROL_PLANES, means } from './step-types.ts';
 
 const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
@@ -34,23 +36,22 @@ export function awaitNetworkPods(node: string): Planned<Action> {
   return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(), deadlineSeconds: PODS_SECONDS });
 }
 
-const awaitStep = (node: string): string => `${node}/await-pods`;
-
 /**
- * Offers the steps that wait until new nodes can take pods, and returns their names. They are not a part of the drain, because a script continues after Ctrl-C, and would evict the
+ * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script continues after Ctrl-C, and would evict the
  * pods long after the run has ended. They run one after another, because each occupies a control plane.
  */
-export function offerAwaits(board: DraftBoard, nodes: readonly string[], needs: readonly Need[]): readonly string[] {
-  const steps = nodes.map(awaitStep);
-  nodes.forEach((node, index) =>
-    board.offerMeans({
-      id: awaitStep(node),
-      title: `wait until ${node} can take pods`,
-      on: { anyOf: CONTROL_PLANES },
-      needs: index === 0 ? needs : after(...steps.slice(index - 1, index)),
-      gates: [{ gate: 'node-ready', node, deadlineMs: READY_DEADLINE_MS }],
-      actions: [awaitNetworkPods(node)],
-    }),
-  );
+export function offerAwaits(board: DraftBoard, nodes: readonly string[], needs: readonly DraftNeed[]): readonly StepHandle[] {
+  const steps: StepHandle[] = [];
+  for (const node of nodes)
+    steps.push(
+      board.offerMeans({
+        id: `${node}/await-pods`,
+        title: `wait until ${node} can take pods`,
+        on: { anyOf: CONTROL_PLANES },
+        needs: steps.length === 0 ? needs : after(steps.at(-1)),
+        gates: [{ gate: 'node-ready', node, deadlineMs: READY_DEADLINE_MS }],
+        actions: [awaitNetworkPods(node)],
+      }),
+    );
   return steps;
 }

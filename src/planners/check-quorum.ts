@@ -6,10 +6,9 @@ import type { NodeContext } from '../model/cluster.ts';
 import { judgeQuorum } from '../model/quorum.ts';
 import type { QuorumMember, QuorumVerdict } from '../model/quorum.ts';
 import { nameRanges } from '../util/name-ranges.ts';
-import type { DraftBoard } from './draft-board.ts';
-import { prepareStep } from './prepare.ts';
 import type { QuorumNotes } from './remove-node.ts';
 import { laneOfNode, peerURLOf } from './scene.ts';
+import type { Scene } from './scene.ts';
 import type { DeployStep } from './step-types.ts';
 
 const membersKey = clusterKey(
@@ -30,11 +29,11 @@ export interface ExpectedMember extends QuorumMember {
  * The members after the steps so far. A member counts as down only if this run cannot work on its machine. Any other may be restarting, or the plan may repair it. The gates decide
  * about those on fresh facts.
  */
-export function expectedMembers(board: DraftBoard, contexts: readonly NodeContext[]): readonly ExpectedMember[] {
-  return (board.read(undefined, membersKey) ?? []).flatMap((member): readonly ExpectedMember[] => {
+export function expectedMembers(scene: Scene, contexts: readonly NodeContext[]): readonly ExpectedMember[] {
+  return (scene.board.read(undefined, membersKey) ?? []).flatMap((member): readonly ExpectedMember[] => {
     const isOwner = ({ node }: NodeContext): boolean => (member.name === '' ? member.peerURLs.includes(peerURLOf(node.address.openFor(node.name))) : member.name === node.name);
     const owner = member.isHealthy ? undefined : contexts.find(isOwner);
-    if (!member.isHealthy && (owner === undefined || isOutOfReach(board, owner)))
+    if (!member.isHealthy && (owner === undefined || isOutOfReach(scene, owner)))
       return [{ ...member, name: owner?.node.name ?? (member.name || member.peerURLs.join(', ')), isAwaited: false }];
     // An interrupted join is finished or undone before the next one starts.
     return member.isLearner || member.name === '' ? [] : [{ ...member, isHealthy: true, isAwaited: !member.isHealthy }];
@@ -42,9 +41,9 @@ export function expectedMembers(board: DraftBoard, contexts: readonly NodeContex
 }
 
 /** An unreachable machine without a Node object has its own error. */
-function isOutOfReach(board: DraftBoard, context: NodeContext): boolean {
+function isOutOfReach({ board, leftOut }: Scene, context: NodeContext): boolean {
   const { name } = context.node;
-  return (hostTraces(board.reading(laneOfNode(context))) === 'unknown' || board.isRefused(prepareStep(name))) && board.read(undefined, registeredKey(name)) === true;
+  return (hostTraces(board.reading(laneOfNode(context))) === 'unknown' || leftOut.has(name)) && board.read(undefined, registeredKey(name)) === true;
 }
 
 export const judgeRestart = (members: readonly ExpectedMember[], node: string): QuorumVerdict =>

@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { bareSnapshot } from '../facts/bare-host.ts';
 import { laneId } from '../plan/plan.ts';
+import type { SomeStep } from './board/step-handle.ts';
+import { after } from './board/step-handle.ts';
 import { DraftBoard } from './draft-board.ts';
 import type { Draft } from './step-types.ts';
-import { after, goal } from './step-types.ts';
+import { goal } from './step-types.ts';
 
 const lane = laneId('w-1');
 
 /** A step on a bare machine, whose goal is met or not. */
-const draft = (id: string, { isMet, needs = [] }: { readonly isMet: boolean; readonly needs?: readonly string[] }): Draft => ({
+const draft = (id: string, { isMet = false, needs = [] }: { readonly isMet?: boolean; readonly needs?: readonly SomeStep[] } = {}): Draft => ({
   id,
   title: id,
   on: { lane },
@@ -16,36 +18,32 @@ const draft = (id: string, { isMet, needs = [] }: { readonly isMet: boolean; rea
   actions: [goal(isMet ? { kind: 'absent', path: '/etc/some-file', because: 'a test', secret: false } : { kind: 'module', name: id })],
 });
 
-const boardWith = (...drafts: readonly Draft[]): DraftBoard => {
-  const board = new DraftBoard(bareSnapshot([lane], [{ probe: 'file', path: '/etc/some-file', text: false }]));
-  for (const each of drafts) board.add(each);
-  return board;
-};
+const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot([lane], [{ probe: 'file', path: '/etc/some-file', text: false }]));
+const outline = (board: DraftBoard): readonly string[] => board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
 
 describe('a step that needs another', () => {
-  it('waits for one that is planned', () =>
-    expect(
-      boardWith(draft('a', { isMet: false }), draft('b', { isMet: false, needs: ['a'] }))
-        .plan('')
-        .steps.at(-1)?.needs,
-    ).toEqual(after('a')));
+  it('waits for one that is planned', () => {
+    const board = newBoard();
+    board.add(draft('b', { needs: [board.add(draft('a'))] }));
+    expect(outline(board)).toEqual(['a', 'b < a']);
+  });
 
   it('waits for nothing where the other has nothing to do', () => {
-    const { steps } = boardWith(draft('a', { isMet: true }), draft('b', { isMet: false, needs: ['a'] })).plan('');
-    expect(steps.map(({ id, needs }) => ({ id, needs }))).toEqual([{ id: 'b', needs: [] }]);
+    const board = newBoard();
+    board.add(draft('b', { needs: [board.add(draft('a', { isMet: true }))] }));
+    expect(outline(board)).toEqual(['b']);
   });
 
-  it('is told apart where no planner has drafted the other, such as a misspelt name', () => {
-    const met = boardWith(draft('a', { isMet: true }), draft('b', { isMet: false, needs: ['a'] }));
-    const misspelt = boardWith(draft('a', { isMet: true }), draft('b', { isMet: false, needs: ['aa'] }));
-    expect([met.drafted().undrafted, misspelt.drafted().undrafted]).toEqual([[], [{ id: 'b', needs: 'aa', isLate: false }]]);
+  it('is refused with the other', () => {
+    const board = newBoard();
+    expect(board.add(draft('b', { needs: [board.refuse('a', lane, 'a test')] })).state).toBe('refused');
+    expect(board.refused().at(-1)?.why).toBe('needs a, which is skipped');
   });
-
-  it('loses it where the other is drafted only afterwards', () =>
-    expect(boardWith(draft('b', { isMet: false, needs: ['a'] }), draft('a', { isMet: false })).drafted().undrafted).toEqual([{ id: 'b', needs: 'a', isLate: true }]));
 });
 
 it('throws on a second step with the same id, which would replace the first one and its needs', () => {
-  const board = boardWith(draft('a', { isMet: false }));
-  expect(() => board.addMeans(draft('a', { isMet: false }))).toThrow('two steps have the id a');
+  const board = newBoard();
+  board.add(draft('a'));
+  expect(() => board.addMeans(draft('a'))).toThrow('two steps have the id a');
+  expect(() => board.refuse('a', lane, 'a test')).toThrow('two steps have the id a');
 });

@@ -9,6 +9,9 @@ import type { Fact, FactKey, Reading } from '../plan/fact.ts';
 import type { LaneId, Need, Planned } from '../plan/plan.ts';
 import { collectTexts } from '../plan/texts.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
+import { waitsFor } from '../plan/waits-for.ts';
+import { guardOf } from './board/disruption-guard.ts';
+import type { DraftNeed, StepHandle } from './board/step-handle.ts';
 import type { DeployPlan, DeployStep, Draft } from './step-types.ts';
 
 /** A step that is not planned. Either a fact that it relies on could not be observed, or a step that it needs is refused. */
@@ -20,24 +23,9 @@ export interface RefusedStep {
   readonly isImplied?: true;
 }
 
-/** A need for a step that no planner had drafted yet. The draft does not wait for it. Either the step is not needed here, or its name is wrong. */
-export interface UndraftedNeed {
-  readonly id: string;
-  readonly needs: string;
-  /** The step was drafted later. That is always a bug, because the dependency is lost. */
-  readonly isLate: boolean;
-}
-
-/** Lets tests check the names of steps. */
-export interface Drafted {
-  readonly steps: readonly string[];
-  /** Does not contain needs whose steps were drafted and had nothing to do. */
-  readonly undrafted: readonly UndraftedNeed[];
-}
-
 /**
  * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on the predicted facts after the earlier steps. All facts that
- * are read become the plan's basis.
+ * are read become the plan's basis. A step waits for the last one that takes down the same thing, whichever planner has drafted that.
  */
 export class DraftBoard {
   readonly texts = collectTexts();
@@ -49,10 +37,9 @@ export class DraftBoard {
   readonly #refused = new Map<string, RefusedStep>();
   readonly #offered = new Map<string, Draft>();
   readonly #probes: ProbeRequest[] = [];
-  /** All drafted steps, with or without work to do. */
-  readonly #drafted = new Set<string>();
-  readonly #undrafted: Pick<UndraftedNeed, 'id' | 'needs'>[] = [];
-  #held: readonly Need[] = [];
+  /** The last step that takes down each thing. */
+  readonly #lastDown = new Map<string, string>();
+  #held: readonly DraftNeed[] = [];
 
   constructor(observed: Snapshot) {
     this.#observed = observed;
@@ -71,29 +58,18 @@ export class DraftBoard {
     return fact.state === 'known' ? fact.value : undefined;
   }
 
-  has(step: string): boolean {
-    return this.#steps.has(step);
-  }
-
-  isRefused(step: string): boolean {
-    return this.#refused.has(step);
-  }
-
-  /** Adds the draft as a step. Returns false if all its goals are met or if it is refused. */
-  add(draft: Draft): boolean {
-    this.#note(draft);
-    this.#probes.push(...draft.actions.flatMap(({ action }) => kindOf(action).probes()));
+  /** Adds the draft as a step, unless all its goals are met or it is refused. Throws if another step has its id. */
+  add(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    if (this.#refused.has(draft.id)) return handle(draft.id, 'refused');
     const judged = this.#judge(draft);
-    if (!judged.pending.some(({ role }) => role === 'goal')) return false;
-    if (this.#refused.has(draft.id)) return false;
-    const blocker = this.#blockerOf(draft);
-    if (blocker !== undefined) return this.#refuse(draft, `needs ${blocker}, which is skipped`);
-    if (judged.unseen !== undefined) return this.#refuse(draft, `could not check whether to ${judged.unseen}`);
+    if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
+    const blocked = this.#refuseBlocked(draft);
+    if (blocked !== undefined) return blocked;
+    if (judged.unseen !== undefined) return this.refuse(draft.id, laneOf(draft), `could not check whether to ${judged.unseen}`);
     // Offered steps run before this one, and change the predicted facts too.
     const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
-    this.#keep(draft, after);
-    this.#steps.set(draft.id, this.#toStep(draft, pending));
-    return true;
+    return this.#plan(draft, pending, after);
   }
 
   /** Requests the probes of an action, whether or not its step is drafted. kubewright finds all probes by planning for bare machines. */
@@ -113,28 +89,21 @@ export class DraftBoard {
   }
 
   /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
-  addMeans(draft: Draft): void {
-    this.#note(draft);
-    this.#probes.push(...draft.actions.flatMap(({ action }) => kindOf(action).probes()));
-    const blocker = this.#blockerOf(draft);
-    if (blocker !== undefined) this.#refuse(draft, `needs ${blocker}, which is skipped`);
-    else {
-      this.#keep(draft, predicted(draft.actions, this.#view(laneOf(draft))));
-      this.#steps.set(draft.id, this.#toStep(draft, draft.actions));
-    }
+  addMeans(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(laneOf(draft))));
   }
 
-  /** Offers a helper step that has no goal of its own. It is planned before the first step that needs it, or not at all. */
-  offerMeans(draft: Draft): void {
-    this.#note(draft);
-    this.#probes.push(...draft.actions.flatMap(({ action }) => kindOf(action).probes()));
-    const blocker = this.#blockerOf(draft);
-    if (blocker !== undefined) this.#refuse(draft, `needs ${blocker}, which is skipped`);
-    else this.#offered.set(draft.id, draft);
+  /** Offers a helper step that has no goal of its own. It is planned before the first step with a goal that needs it, or not at all. */
+  offerMeans(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    const blocked = this.#refuseBlocked(draft);
+    if (blocked === undefined) this.#offered.set(draft.id, draft);
+    return blocked ?? handle(draft.id, 'offered');
   }
 
   /** Lets all later drafts wait for these steps. */
-  hold(needs: readonly Need[]): void {
+  hold(needs: readonly DraftNeed[]): void {
     this.#held = [...this.#held, ...needs];
   }
 
@@ -143,20 +112,17 @@ export class DraftBoard {
     return { hosts: { ...this.#hosts }, cluster: this.#cluster };
   }
 
-  /** Marks a step as drafted with nothing to do. Later drafts may need it, and do not wait for it. */
-  skip(id: string): void {
-    this.#drafted.add(id);
-  }
-
-  refuse(id: string, lane: LaneId | undefined, why: string): void {
-    this.#drafted.add(id);
+  refuse(id: string, lane: LaneId | undefined, why: string): StepHandle {
+    this.#expectNoStep(id);
     this.#refused.set(id, { id, lane, why });
+    return handle(id, 'refused');
   }
 
   /** Refuses a step that may have run long ago, because the step `cause` of its machine is refused. */
-  refuseWith(id: string, lane: LaneId, cause: string): void {
-    this.#drafted.add(id);
-    this.#refused.set(id, { id, lane, why: `needs ${cause}, which is skipped`, isImplied: true });
+  refuseWith(id: string, lane: LaneId, cause: StepHandle): StepHandle {
+    this.#expectNoStep(id);
+    this.#refused.set(id, { id, lane, why: `needs ${cause.id}, which is skipped`, isImplied: true });
+    return handle(id, 'refused');
   }
 
   /** Probes that the drafts so far need. */
@@ -171,10 +137,6 @@ export class DraftBoard {
 
   refused(): readonly RefusedStep[] {
     return [...this.#refused.values()];
-  }
-
-  drafted(): Drafted {
-    return { steps: [...this.#drafted], undrafted: this.#undrafted.map((need) => ({ ...need, isLate: this.#drafted.has(need.needs) })) };
   }
 
   plan(desired: string): DeployPlan {
@@ -193,23 +155,27 @@ export class DraftBoard {
     return { host: lane === undefined ? unknown('no single host') : hostOf(this.#observed, lane), cluster: this.#observed.cluster };
   }
 
-  #note({ id, needs = [] }: Draft): void {
-    this.#undrafted.push(...needs.filter(({ step }) => !this.#drafted.has(step)).map(({ step }) => ({ id, needs: step })));
-    this.#drafted.add(id);
+  #askAll({ actions }: Draft): void {
+    for (const { action } of actions) this.ask(action);
   }
 
-  #blockerOf({ needs }: Draft): string | undefined {
-    return needs?.find(({ step, when }) => when === 'succeeded' && this.#refused.has(step))?.step;
+  #expectNoStep(id: string): void {
+    if (this.#steps.has(id)) throw new Error(`two steps have the id ${id}`);
+  }
+
+  #refuseBlocked(draft: Draft): StepHandle | undefined {
+    const blocker = draft.needs?.find(({ step, when }) => when === 'succeeded' && this.#refused.has(step.id))?.step;
+    return blocker && this.refuse(draft.id, laneOf(draft), `needs ${blocker.id}, which is skipped`);
   }
 
   /** Plans the offered steps that the draft needs. Returns true if there were any. */
   #takeOffers({ needs = [] }: Draft): boolean {
-    const taken = needs.flatMap(({ step }) => this.#offered.get(step) ?? []);
+    const taken = new Set(needs.flatMap(({ step }) => this.#offered.get(step.id) ?? []));
     for (const offered of taken) {
       this.#offered.delete(offered.id);
       this.addMeans(offered);
     }
-    return taken.length > 0;
+    return taken.size > 0;
   }
 
   /** Finds the actions of a draft that are still to be done. Each is judged on the predicted result of those before it. `unseen`: the first that cannot be judged. */
@@ -229,37 +195,44 @@ export class DraftBoard {
     return { pending, unseen, after };
   }
 
-  /** Stores the predictions of a planned step. A refused step changes nothing. */
-  #keep(draft: Draft, after: View): void {
+  /** Makes the draft a step, and stores its predictions. */
+  #plan(draft: Draft, pending: readonly Planned<Action>[], after: View): StepHandle {
+    const { id, title, on } = draft;
+    this.#expectNoStep(id);
+    const { takesDown, gates, first } = guardOf(draft, pending);
+    const needs = this.#needsOf(draft, takesDown);
+    const provides = pending.flatMap(({ action }) => kindOf(action).provides()).map(({ slot }) => slot.slot);
+    const why = whyOf(pending.filter(({ role }) => role === 'goal').map(({ action }) => kindOf(action).words()));
+    this.#steps.set(id, {
+      id,
+      title,
+      why,
+      on,
+      needs,
+      provides,
+      ...(takesDown.length > 0 && { takesDown }),
+      gates: [...gates, ...(draft.gates ?? [])],
+      actions: [...first, ...pending],
+    });
+    for (const what of takesDown) this.#lastDown.set(what, id);
     const lane = laneOf(draft);
     if (lane !== undefined) this.#hosts[lane] = after.host;
     this.#cluster = after.cluster;
+    return handle(id, 'planned');
   }
 
-  #toStep(draft: Draft, actions: readonly Planned<Action>[]): DeployStep {
-    if (this.#steps.has(draft.id)) throw new Error(`two steps have the id ${draft.id}`);
-    const goals = actions.filter(({ role }) => role === 'goal').map(({ action }) => kindOf(action).words());
-    return {
-      id: draft.id,
-      title: draft.title,
-      why: whyOf(goals),
-      on: draft.on,
-      needs: [...this.#held, ...(draft.needs ?? []).filter(({ step }) => !this.#held.some((held) => held.step === step))].filter(({ step }) => this.#steps.has(step)),
-      provides: actions.flatMap(({ action }) =>
-        kindOf(action)
-          .provides()
-          .map(({ slot }) => slot.slot),
-      ),
-      gates: draft.isGated?.(actions) === false ? [] : (draft.gates ?? []),
-      actions,
-    };
-  }
-
-  #refuse(draft: Draft, why: string): false {
-    this.refuse(draft.id, laneOf(draft), why);
-    return false;
+  /** Each planned step once. One that must succeed need not be listed as finished too. */
+  #needsOf(draft: Draft, takesDown: readonly string[]): readonly Need[] {
+    const needs = new Map<string, Need>();
+    for (const { step, when } of [...this.#held, ...(draft.needs ?? [])])
+      if (this.#steps.has(step.id) && needs.get(step.id)?.when !== 'succeeded') needs.set(step.id, { step: step.id, when });
+    for (const step of takesDown.flatMap((what) => this.#lastDown.get(what) ?? []))
+      if (!waitsFor([...needs.values()], step, this.#steps)) needs.set(step, { step, when: 'succeeded' });
+    return [...needs.values()];
   }
 }
+
+const handle = (id: string, state: StepHandle['state']): StepHandle => ({ id, state }) as StepHandle;
 
 function laneOf(draft: Draft): LaneId | undefined {
   return 'lane' in draft.on ? draft.on.lane : undefined;

@@ -1,17 +1,17 @@
 import type { NodeContext } from '../model/cluster.ts';
+import { isPlanned, after } from './board/step-handle.ts';
 import { addressOf } from './changes/departures.ts';
 import type { Removal } from './changes/departures.ts';
 import type { DraftBoard } from './draft-board.ts';
-import { prepareStep } from './prepare.ts';
-import { forgetStep } from './remove-node.ts';
+import type { RemovalSteps } from './remove-node.ts';
 import type { Scene } from './scene.ts';
-import { laneOfNode } from './scene.ts';
-import { after, means } from './step-types.ts';
+import { laneOfNode, isControlPlane } from './scene.ts';
+import { means } from './step-types.ts';
 
 interface Nodes {
   /** All nodes of the file. */
   readonly contexts: readonly NodeContext[];
-  /** Nodes that were members before the run, and stay. */
+  /** Nodes that were members before the run, stay, and get steps. */
   readonly members: readonly NodeContext[];
 }
 
@@ -33,22 +33,18 @@ export function formerServers(board: DraftBoard, removals: readonly Removal[]): 
 }
 
 /**
- * For each control plane that leaves etcd in the steps so far, drafts that the members forget their connections to it. The same goes for those of `former` that left etcd in an
- * interrupted run. An address that gets an API server again needs none of that.
+ * For each control plane that leaves etcd, drafts that the members forget their connections to it. The same goes for those of `former` that left etcd in an interrupted run. An
+ * address that gets an API server again needs none of that.
  */
-export function planForgottenConnections({ board }: Scene, { contexts, members }: Nodes, former: readonly FormerServer[]): void {
-  const serving = new Set<string>(contexts.flatMap(({ node }) => (node.role === 'control-plane' ? [node.address.openFor(node.name)] : [])));
-  const leaving = board
-    .steps()
-    .flatMap(({ id, actions }) =>
-      actions.flatMap(({ action }) =>
-        action.kind === 'member-absent' && action.isUnstarted !== true ? [{ needs: after(id), node: action.node, address: new URL(action.peerURL).hostname }] : [],
-      ),
-    );
-  const hasLeft = ({ node }: FormerServer): boolean => leaving.every((other) => other.node !== node) && board.has(forgetStep(node));
-  for (const { needs, node, address } of [...leaving, ...former.filter(hasLeft).map((server) => ({ ...server, needs: [] }))]) {
+export function planForgottenConnections({ board }: Scene, { contexts, members }: Nodes, removed: readonly RemovalSteps[], former: readonly FormerServer[]): void {
+  const serving = new Set<string>(contexts.filter(isControlPlane).map(({ node }) => node.address.openFor(node.name)));
+  const gone = removed.flatMap(({ removal: { node }, member, forgotten }) => {
+    if (member !== undefined && isPlanned(member.step)) return [{ node, address: member.address, needs: after(member.step) }];
+    return isPlanned(forgotten) ? former.filter((server) => server.node === node).map((server) => ({ ...server, needs: [] })) : [];
+  });
+  for (const { needs, node, address } of gone) {
     if (serving.has(address)) continue;
-    for (const context of members.filter((member) => !board.isRefused(prepareStep(member.node.name))))
+    for (const context of members)
       board.addMeans({
         id: `${context.node.name}/disconnect-${node}`,
         title: `forget connections to ${node}`,

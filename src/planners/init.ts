@@ -7,53 +7,53 @@ import type { NodeContext } from '../model/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import type { Content, Planned } from '../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
+import type { StepHandle, SomeStep, DraftNeed } from './board/step-handle.ts';
+import { after } from './board/step-handle.ts';
 import { TOKEN_MARK, initConfiguration, nodeRemarks } from './documents/kubeadm-node.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from './documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from './documents/shared-text.ts';
 import { withSlots } from './documents/with-slots.ts';
 import { modeActions } from './files/modes.ts';
-import { imagesStep } from './prepare.ts';
 import { restoreActions } from './restore/plan-restored.ts';
 import type { Scene } from './scene.ts';
 import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, laneOfNode, traitsOf } from './scene.ts';
 import { sharedSecrets } from './shared-secrets.ts';
-import { CONTROL_PLANES, after, goal, means } from './step-types.ts';
+import { CONTROL_PLANES, goal, means } from './step-types.ts';
 
 export const CA_STEP = 'cluster/ca';
 export const TOKEN_STEP = 'cluster/token';
-export const PKI_STEP = 'cluster/pki';
 /** As long as the token of `kubeadm init`. */
 const TOKEN_MINUTES = 24 * 60;
 
-export const initStep = (node: string): string => `${node}/init`;
+/** The steps that create the cluster. */
+export interface Creation {
+  readonly init: StepHandle;
+  readonly token?: StepHandle;
+}
 
 /** Drafts the creation of the cluster on one control plane. Nothing remembers later which one it was. */
-export function planInit(scene: Scene, context: NodeContext, hosts: readonly HostFacts[]): void {
+export function planInit(scene: Scene, context: NodeContext, hosts: readonly HostFacts[], images: SomeStep): Creation {
   const { node } = context;
   const { board } = scene;
-  const lane = laneOfNode(context);
+  const [id, lane] = [`${node.name}/init`, laneOfNode(context)];
   const traits = traitsOf(scene, context);
-  if (traits === undefined) {
-    board.refuse(initStep(node.name), lane, 'the machine could not be checked');
-    return;
-  }
-  const clean = `${node.name}/clean`;
-  if (initState(node.name, board.reading(lane)) === 'partial') {
-    board.add({ id: clean, title: 'clean up after an interrupted kubeadm init', on: { lane }, actions: [goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true })] });
-  }
+  if (traits === undefined) return { init: board.refuse(id, lane, 'the machine could not be checked') };
+  const reset = goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true });
+  const isInterrupted = initState(node.name, board.reading(lane)) === 'partial';
+  const clean = isInterrupted ? board.add({ id: `${node.name}/clean`, title: 'clean up after an interrupted kubeadm init', on: { lane }, actions: [reset] }) : undefined;
   // It needs the same steps as init, so that no token is made if init cannot run.
-  board.addMeans({
+  const token = board.addMeans({
     id: TOKEN_STEP,
     title: 'make a bootstrap token',
     on: { lane },
-    needs: after(imagesStep(node.name)),
+    needs: after(images),
     actions: [means({ kind: 'token-generate', slot: TOKEN_SLOT })],
   });
-  board.add({
-    id: initStep(node.name),
+  const init = board.add({
+    id,
     title: scene.restoration === undefined ? 'create the cluster' : 'create the cluster from the backup',
     on: { lane },
-    needs: after(imagesStep(node.name), clean, TOKEN_STEP),
+    needs: after(images, clean, token),
     actions: [
       ...beforeInit(scene, context),
       goal({ kind: 'kubeadm-init', node: node.name, config: initContent(scene, context, traits, hosts) }),
@@ -61,6 +61,7 @@ export function planInit(scene: Scene, context: NodeContext, hosts: readonly Hos
       ...modeActions(node.role, scene.defaults),
     ],
   });
+  return { init, token };
 }
 
 /** Files that kubeadm does not make. */
@@ -77,25 +78,31 @@ function initContent(scene: Scene, context: NodeContext, traits: HostTraits, hos
 }
 
 /** Drafts the step that reads the cluster's CA and its pin, which proxies and joins need. The files exist as soon as init has ended. */
-export function planAuthority({ board }: Scene, begun: NodeContext | undefined): void {
+export function planAuthority({ board }: Scene, init: SomeStep): StepHandle {
   const authority = { title: 'the certificate authority', files: [{ path: CLUSTER_CA, slot: CA_SLOT }], pin: { path: CLUSTER_CA, slot: PIN_SLOT } };
-  const needs = begun === undefined ? [] : after(initStep(begun.node.name));
-  board.addMeans({ id: CA_STEP, title: 'read the CA certificate', on: { anyOf: CONTROL_PLANES }, needs, actions: [means({ kind: 'read-files', ...authority })] });
+  return board.addMeans({
+    id: CA_STEP,
+    title: 'read the CA certificate',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(init),
+    actions: [means({ kind: 'read-files', ...authority })],
+  });
 }
 
-/** Drafts other secrets that joins need: a token unless init made one, and the keys for control planes. */
-export function planSecrets({ board, defaults }: Scene, wanted: { readonly begun: NodeContext | undefined; readonly pki: boolean }, api: readonly string[]): void {
-  const draft = { on: { anyOf: CONTROL_PLANES }, needs: after(...api) } as const;
-  const { begun } = wanted;
-  if (begun === undefined)
-    board.addMeans({ ...draft, id: TOKEN_STEP, title: 'make a bootstrap token', actions: [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })] });
-  if (wanted.pki)
-    board.addMeans({
-      ...draft,
-      // Only this node has the keys. In the pool, the step would queue behind all add-ons.
-      ...(begun !== undefined && { on: { lane: laneOfNode(begun) } }),
-      id: PKI_STEP,
-      title: 'read the keys that joining control planes need',
-      actions: [means({ kind: 'read-files', title: 'the authorities, both halves', files: sharedSecrets(defaults) })],
-    });
+/** Drafts the token with which nodes join a running cluster. */
+export function planToken({ board }: Scene, api: readonly DraftNeed[]): StepHandle {
+  const actions = [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })];
+  return board.addMeans({ id: TOKEN_STEP, title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
+}
+
+/** Drafts the step that reads the keys for control planes that join. `creator`: the control plane that runs init in this plan. */
+export function planSharedKeys({ board, defaults }: Scene, creator: NodeContext | undefined, api: readonly DraftNeed[]): StepHandle {
+  return board.addMeans({
+    id: 'cluster/pki',
+    title: 'read the keys that joining control planes need',
+    // Only the creator has the keys. In the pool, the step would queue behind all add-ons.
+    on: creator === undefined ? { anyOf: CONTROL_PLANES } : { lane: laneOfNode(creator) },
+    needs: api,
+    actions: [means({ kind: 'read-files', title: 'the authorities, both halves', files: sharedSecrets(defaults) })],
+  });
 }

@@ -50,7 +50,7 @@ function died(name: string, { files, node, member, isControlPlane = false }: Die
 
 /** The planned repairs of a node. `>` marks a repair that waits for the one before it, as all must. */
 function repairs({ plan: { steps: all } }: DeployAnswer, name: string): string {
-  const own = all.filter(({ id }) => ['forget', 'clean', 'join', 'prove'].some((step) => id === `${name}/${step}`));
+  const own = all.filter(({ id }) => ['forget-join', 'clean', 'join', 'prove'].some((step) => id === `${name}/${step}`));
   return own
     .map(({ id, needs }, index) => {
       const waits = needs.some(({ step, when }) => step === own[index - 1]?.id && when === 'succeeded');
@@ -64,10 +64,10 @@ describe('a join that died', () => {
     ['never begun', 'cp-2', { files: {} }, 'join > prove'],
     ['before kubeadm wrote anything', 'cp-2', { files: { [JOIN_MARK]: someFile } }, 'join > prove'],
     ['manifests, no kubelet', 'cp-2', { files: prepared }, 'clean > join > prove'],
-    ['the kubelet has made its Node, no member', 'cp-2', { files: kubeletStarted, node: true }, 'forget > clean > join > prove'],
-    ['the member is added, and never started', 'cp-2', { files: etcdJoined, node: true, member: { name: '', isLearner: true, isHealthy: false } }, 'forget > clean > join > prove'],
-    ['the member learns', 'cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }, 'forget > clean > join > prove'],
-    ['the member votes, the Node is no control plane yet', 'cp-2', { files: etcdJoined, node: true, member: {} }, 'forget > clean > join > prove'],
+    ['the kubelet has made its Node, no member', 'cp-2', { files: kubeletStarted, node: true }, 'forget-join > clean > join > prove'],
+    ['the member is added, and never started', 'cp-2', { files: etcdJoined, node: true, member: { name: '', isLearner: true, isHealthy: false } }, 'forget-join > clean > join > prove'],
+    ['the member learns', 'cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }, 'forget-join > clean > join > prove'],
+    ['the member votes, the Node is no control plane yet', 'cp-2', { files: etcdJoined, node: true, member: {} }, 'forget-join > clean > join > prove'],
     ['all of it, but the mark was not taken away', 'cp-2', { files: etcdJoined, node: true, isControlPlane: true, member: {} }, ''],
     ['a worker whose kubelet has not registered', 'w-1', { files: { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile } }, 'clean > join > prove'],
     ['a worker whose Node was deleted', 'w-1', { files: { [JOIN_MARK]: someFile, [KUBELET_CONF]: someFile } }, 'clean > join > prove'],
@@ -82,10 +82,10 @@ describe('a join that died', () => {
 
   it('has its member removed before its Node, both through another control plane, before anything of it is wiped', () => {
     const { plan: made } = plan(died('cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }));
-    const forget = made.steps.find(({ id }) => id === 'cp-2/forget');
+    const forget = made.steps.find(({ id }) => id === 'cp-2/forget-join');
     expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
     expect(forget?.on).not.toEqual({ lane: 'cp-2' });
-    expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({ step: 'cp-2/forget', when: 'succeeded' });
+    expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({ step: 'cp-2/forget-join', when: 'succeeded' });
   });
 });
 
@@ -203,7 +203,7 @@ describe('a single control plane that lives', () => {
     ['somebody took CoreDNS and cluster-info away', withCluster(alive, () => ({ workloads: {}, configMaps: {} }))],
   ])('%s: never begun anew', (_what, snapshot) => {
     const made = planDeploy(inputFor(one, snapshot));
-    expect(steps(made).filter((id) => /\/(init|clean|forget)$/.test(id))).toEqual([]);
+    expect(steps(made).filter((id) => /\/(init|clean|forget-join)$/.test(id))).toEqual([]);
   });
 
   it('loses the mark of an init that was killed after its end', () => {
@@ -237,7 +237,7 @@ describe('a member that cannot be reached', () => {
 
   it('is refused alone where it is a worker; a half-done control plane is repaired meanwhile', () => {
     const answer = plan(unreachable(died('cp-3', { files: kubeletStarted, node: true }), 'w-1'));
-    expect(repairs(answer, 'cp-3')).toBe('forget > clean > join > prove');
+    expect(repairs(answer, 'cp-3')).toBe('forget-join > clean > join > prove');
     expect(answer.refused.filter(({ lane, id }) => lane !== 'w-1' && !id.startsWith('w-1/')).map(({ id, why }) => `${id}: ${why}`)).toEqual([
       'cluster/ready: needs w-1/prepare, which is skipped',
     ]);

@@ -2,57 +2,68 @@ import type { Action } from '../actions/action.ts';
 import type { HostTraits } from '../facts/host-traits.ts';
 import type { NodeContext } from '../model/cluster.ts';
 import { nodeImagesOf } from '../parts/lists-of.ts';
-import type { Content, Need, Planned } from '../plan/plan.ts';
+import type { Content, Planned } from '../plan/plan.ts';
+import type { SomeStep, DraftNeed, StepHandle } from './board/step-handle.ts';
+import { after, isPlanned } from './board/step-handle.ts';
+import type { Turns } from './board/turns.ts';
 import { PIN_MARK, TOKEN_MARK, joinConfiguration, nodeRemarks } from './documents/kubeadm-node.ts';
 import { nodeText } from './documents/shared-text.ts';
 import { withSlots } from './documents/with-slots.ts';
-import { proxyStep } from './endpoint.ts';
 import { modeActions } from './files/modes.ts';
 import { peerCertificateToJoin } from './moving-control-planes.ts';
-import { imagesStep, programsStep } from './prepare.ts';
+import type { Preparation } from './prepare.ts';
 import type { Scene } from './scene.ts';
-import { PIN_SLOT, TOKEN_SLOT, joinStateOf, laneOfNode, peerURLOf, traitsOf } from './scene.ts';
+import { PIN_SLOT, TOKEN_SLOT, joinStateOf, laneOfNode, peerURLOf, traitsOf, isControlPlane } from './scene.ts';
 import { sharedSecrets } from './shared-secrets.ts';
-import { after, controlPlanesBut, goal, means } from './step-types.ts';
-import type { Gate } from './step-types.ts';
+import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS } from './step-types.ts';
+import type { Gate, Draft } from './step-types.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
-const JOINABLE_DEADLINE_MS = 60_000;
-
-export const joinStep = (node: string): string => `${node}/join`;
-export const proveStep = (node: string): string => `${node}/prove`;
 
 interface Joining {
-  readonly needs: readonly Need[];
-  readonly api: readonly string[];
+  readonly prepared: Preparation | undefined;
+  /** The step that removes what an interrupted join left in the cluster. */
+  readonly forgotten?: SomeStep;
+  readonly needs: readonly DraftNeed[];
   /** Control planes get other addresses in the same run. */
   readonly areMoving?: boolean;
 }
 
-/** Drafts the join of one node and the proof of its identity. If an earlier join died half-way, its repair comes first. */
-export function planJoin(scene: Scene, context: NodeContext, { needs, api, areMoving = false }: Joining): void {
+/** The join of a node, and the proof of its identity if the join is planned. */
+export interface Join {
+  readonly join: StepHandle;
+  readonly proof?: StepHandle;
+}
+
+/** Drafts the join of one node and the proof of its identity. If an earlier join died half-way, the machine is cleaned first. */
+export function planJoin(scene: Scene, context: NodeContext, turns: Turns, { prepared, forgotten, needs, areMoving = false }: Joining): Join {
   const { node } = context;
   const traits = traitsOf(scene, context);
-  if (traits === undefined) {
-    scene.board.refuse(joinStep(node.name), laneOfNode(context), 'the machine could not be checked');
-    return;
-  }
-  const repaired = planRepair(scene, context, api);
-  const isControlPlane = node.role === 'control-plane';
-  const isPlanned = scene.board.add({
-    id: joinStep(node.name),
-    title: `join as a ${isControlPlane ? 'control plane' : 'worker'}`,
+  if (traits === undefined) return { join: turns.refuse(joinId(context), laneOfNode(context), 'the machine could not be checked') };
+  const cleaned = planClean(scene, context, forgotten);
+  const joinsEtcd = isControlPlane(context);
+  const join = turns.require({
+    id: joinId(context),
+    title: `join as a ${joinsEtcd ? 'control plane' : 'worker'}`,
     on: { lane: laneOfNode(context) },
-    needs: [...after(imagesStep(node.name), programsStep(node.name), proxyStep(node.name), ...repaired), ...needs],
-    gates: isControlPlane ? [{ gate: 'etcd-joinable', deadlineMs: JOINABLE_DEADLINE_MS }] : [],
+    needs: [...after(prepared?.images, prepared?.programs, forgotten, cleaned), ...needs],
+    gates: joinsEtcd ? [{ gate: 'etcd-joinable', deadlineMs: QUORUM_DEADLINE_MS }] : [],
     actions: [
-      ...(isControlPlane ? secretActions(scene) : []),
-      ...(isControlPlane && areMoving ? peerCertificateToJoin(scene, context) : []),
-      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(scene, context, traits), ...(!isControlPlane && { firstImages: firstImages(scene) }) }),
+      ...(joinsEtcd ? secretActions(scene) : []),
+      ...(joinsEtcd && areMoving ? peerCertificateToJoin(scene, context) : []),
+      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(scene, context, traits), ...(!joinsEtcd && { firstImages: firstImages(scene) }) }),
       ...modeActions(node.role, scene.defaults),
     ],
   });
-  if (isPlanned) planProof(scene, context, [joinStep(node.name)]);
+  return isPlanned(join) ? { join, proof: turns.addMeans(identityProof(context)) } : { join };
+}
+
+const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
+
+/** Refuses the join of a node that could not be observed. It may have joined long ago. */
+export function refuseJoin({ board }: Scene, context: NodeContext, prepared: SomeStep): Join {
+  const [id, lane] = [joinId(context), laneOfNode(context)];
+  return { join: prepared?.state === 'refused' ? board.refuseWith(id, lane, prepared) : board.refuse(id, lane, 'could not check whether it has joined') };
 }
 
 /** Images of the pods that run on every node. Those that a node pulls are unpacked already. */
@@ -62,17 +73,10 @@ function firstImages({ wide, release, parts }: Scene): readonly string[] {
 
 export const identityOf = (node: string): Gate => ({ gate: 'identity', node, deadlineMs: IDENTITY_DEADLINE_MS });
 
-/** Drafts a step without actions. Later steps wait for it until the node shows its own identity everywhere. */
-export function planProof(scene: Scene, context: NodeContext, steps: readonly string[], id = proveStep(context.node.name)): void {
+/** A step without actions. Later steps wait for it until the node shows its own identity everywhere. */
+export function identityProof(context: NodeContext, name = 'prove'): Draft {
   const { node } = context;
-  scene.board.addMeans({
-    id,
-    title: 'verify its identity',
-    on: { lane: laneOfNode(context) },
-    needs: after(...steps),
-    gates: [identityOf(node.name)],
-    actions: [],
-  });
+  return { id: `${node.name}/${name}`, title: 'verify its identity', on: { lane: laneOfNode(context) }, gates: [identityOf(node.name)], actions: [] };
 }
 
 function joinContent({ board }: Scene, context: NodeContext, traits: HostTraits): Content {
@@ -84,31 +88,31 @@ function secretActions({ defaults }: Scene): readonly Planned<Action>[] {
 }
 
 /**
- * Repairs a join that died, before the join runs again. First, the member is removed through another one and proven gone. Then the Node object is deleted, and the host is cleaned.
- * Returns the steps that the join must wait for.
+ * Drafts the removal of what an interrupted join left in the cluster: its member, through another one, and then its Node object. This comes before all restarts, because a member
+ * that is down keeps their gates closed.
  */
-function planRepair(scene: Scene, context: NodeContext, api: readonly string[]): readonly string[] {
-  const { node } = context;
-  const lane = laneOfNode(context);
-  if (joinStateOf(scene, context) !== 'partial') return [];
-  const forget = `${node.name}/forget`;
-  const clean = `${node.name}/clean`;
-  const peerURL = peerURLOf(node.address.openFor(node.name));
-  scene.board.add({
-    id: forget,
+export function planForgottenJoin(scene: Scene, context: NodeContext): SomeStep {
+  const { name, address } = context.node;
+  if (joinStateOf(scene, context) !== 'partial') return undefined;
+  const peerURL = peerURLOf(address.openFor(name));
+  return scene.board.add({
+    id: `${name}/forget-join`,
     title: 'remove an interrupted join from the cluster',
-    on: { anyOf: controlPlanesBut(node.name) },
-    needs: after(...api),
-    gates: [{ gate: 'etcd-removable', node: node.name, peerURL, deadlineMs: JOINABLE_DEADLINE_MS }],
+    on: { anyOf: controlPlanesBut(name) },
+    gates: [{ gate: 'etcd-removable', node: name, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
     // This does not depend on the role in the file: the data of a member that is still listed must not be wiped.
-    actions: [goal({ kind: 'member-absent', node: node.name, peerURL }), goal({ kind: 'node-absent', node: node.name })],
+    actions: [goal({ kind: 'member-absent', node: name, peerURL }), goal({ kind: 'node-absent', node: name })],
   });
-  scene.board.add({
-    id: clean,
+}
+
+function planClean(scene: Scene, context: NodeContext, forgotten: SomeStep): SomeStep {
+  const { name } = context.node;
+  if (joinStateOf(scene, context) !== 'partial') return undefined;
+  return scene.board.add({
+    id: `${name}/clean`,
     title: 'clean up after an interrupted kubeadm join',
-    on: { lane },
-    needs: after(forget),
-    actions: [goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: false })],
+    on: { lane: laneOfNode(context) },
+    needs: after(forgotten),
+    actions: [goal({ kind: 'kubeadm-reset', node: name, endsCluster: false })],
   });
-  return [forget, clean];
 }

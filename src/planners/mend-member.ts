@@ -3,56 +3,46 @@ import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../facts/kubernetes-path
 import type { HostTraits } from '../facts/host-traits.ts';
 import type { NodeContext } from '../model/cluster.ts';
 import type { Content } from '../plan/plan.ts';
+import type { SomeStep, StepHandle } from './board/step-handle.ts';
+import { after } from './board/step-handle.ts';
 import { nodeRemarks, phaseConfiguration } from './documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from './documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from './documents/shared-text.ts';
-import { proxyStep } from './endpoint.ts';
-import { prepareStep } from './prepare.ts';
 import type { Scene } from './scene.ts';
-import { joinStateOf, laneOfNode, traitsOf } from './scene.ts';
-import { CONTROL_PLANES, after, goal } from './step-types.ts';
+import { joinStateOf, laneOfNode, traitsOf, isControlPlane } from './scene.ts';
+import { CONTROL_PLANES, goal } from './step-types.ts';
 import { hasOtherVersion } from './upgrade/other-versions.ts';
 
-const manifestsStep = (node: string): string => `${node}/manifests`;
-const registerStep = (node: string): string => `${node}/register`;
-const markStep = (node: string): string => `${node}/mark`;
-
-/** The steps that repair a damaged member. */
-export const mendSteps = (node: string): readonly string[] => [manifestsStep(node), registerStep(node), markStep(node)];
-
 /** Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or its mark as a control plane. */
-export function planMending(scene: Scene, context: NodeContext): void {
-  const { node } = context;
+export function planMemberRepair(scene: Scene, context: NodeContext, { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep }): readonly StepHandle[] {
+  const { name } = context.node;
   const { board } = scene;
   const traits = traitsOf(scene, context);
-  if (traits === undefined || joinStateOf(scene, context) !== 'joined') return;
-  const on = { lane: laneOfNode(context) } as const;
-  const isControlPlane = node.role === 'control-plane';
-  if (isControlPlane && hasOtherVersion(scene) && lacksManifest(scene, context))
-    board.refuse(manifestsStep(node.name), on.lane, 'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first');
-  else if (isControlPlane)
-    board.add({
-      id: manifestsStep(node.name),
-      title: 'write missing manifests again',
-      on,
-      needs: after(prepareStep(node.name)),
-      actions: CONTROL_PLANE_COMPONENTS.map((component) => goal({ kind: 'kubeadm-manifest', component, config: manifestContent(scene, context, { traits, component }) })),
-    });
-  board.add({
-    id: registerStep(node.name),
+  if (traits === undefined || joinStateOf(scene, context) !== 'joined') return [];
+  const manifests = isControlPlane(context) ? planManifests(scene, context, traits, prepared) : undefined;
+  const registered = board.add({
+    id: `${name}/register`,
     title: 'register the node again',
-    on,
-    needs: after(proxyStep(node.name), manifestsStep(node.name)),
-    actions: [goal({ kind: 'node-registered', node: node.name, hasFlannel: scene.parts.network.leftovers?.links?.includes('cni0') === true })],
+    on: { lane: laneOfNode(context) },
+    needs: after(proxy, manifests),
+    actions: [goal({ kind: 'node-registered', node: name, hasFlannel: scene.parts.network.leftovers?.links?.includes('cni0') === true })],
   });
-  if (isControlPlane)
-    board.add({
-      id: markStep(node.name),
-      title: 'mark the node as a control plane',
-      on: { anyOf: CONTROL_PLANES },
-      needs: after(registerStep(node.name)),
-      actions: [goal({ kind: 'control-plane-marked', node: node.name })],
-    });
+  if (manifests === undefined) return [registered];
+  const actions = [goal({ kind: 'control-plane-marked', node: name })];
+  return [manifests, registered, board.add({ id: `${name}/mark`, title: 'mark the node as a control plane', on: { anyOf: CONTROL_PLANES }, needs: after(registered), actions })];
+}
+
+function planManifests(scene: Scene, context: NodeContext, traits: HostTraits, prepared: SomeStep): StepHandle {
+  const [id, lane] = [`${context.node.name}/manifests`, laneOfNode(context)];
+  if (hasOtherVersion(scene) && lacksManifest(scene, context))
+    return scene.board.refuse(id, lane, 'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first');
+  return scene.board.add({
+    id,
+    title: 'write missing manifests again',
+    on: { lane },
+    needs: after(prepared),
+    actions: CONTROL_PLANE_COMPONENTS.map((component) => goal({ kind: 'kubeadm-manifest', component, config: manifestContent(scene, context, { traits, component }) })),
+  });
 }
 
 function lacksManifest({ board }: Scene, context: NodeContext): boolean {

@@ -2,12 +2,15 @@ import type { Action } from '../actions/action.ts';
 import { clusterKey } from '../facts/keys.ts';
 import { ETCD_PEER_CERTIFICATE, lastingNames, ownAddressesKey, peerCertificateKey, temporaryAddresses } from '../facts/peer-certificate.ts';
 import type { NodeContext } from '../model/cluster.ts';
-import type { Need, Planned } from '../plan/plan.ts';
+import type { Planned } from '../plan/plan.ts';
+import type { StepHandle, DraftNeed } from './board/step-handle.ts';
+import { isPlanned } from './board/step-handle.ts';
+import { Turns } from './board/turns.ts';
 import { heldConfiguration } from './changes/cluster-record.ts';
 import type { Removal } from './changes/departures.ts';
 import type { Scene } from './scene.ts';
-import { laneOfNode } from './scene.ts';
-import { after, goal } from './step-types.ts';
+import { laneOfNode, isControlPlane } from './scene.ts';
+import { goal } from './step-types.ts';
 
 /** A node that leaves, and the node in the file as which its machine joins. */
 export interface Rejoin {
@@ -15,9 +18,6 @@ export interface Rejoin {
   readonly context: NodeContext;
 }
 
-const bothStep = (node: string): string => `${node}/both-addresses`;
-
-const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
 const addressOf = ({ node }: NodeContext): string => node.address.openFor(node.name);
 
 const knownAddressesKey = (node: string) => clusterKey(`addresses of ${node}`, ({ nodes }) => (nodes[node]?.internalIPs ?? []).join(' '), String);
@@ -43,7 +43,7 @@ export function areControlPlanesMoving(scene: Scene, contexts: readonly NodeCont
 }
 
 /** Adds the new addresses to the peer certificates of control planes that will leave and join again. Returns the steps that must come before any control plane leaves or joins. */
-export function planBothAddresses(scene: Scene, rejoins: readonly Rejoin[]): readonly string[] {
+export function planBothAddresses(scene: Scene, rejoins: readonly Rejoin[]): readonly StepHandle[] {
   const { board } = scene;
   return rejoins.flatMap((rejoin) => {
     const { context } = rejoin;
@@ -52,9 +52,11 @@ export function planBothAddresses(scene: Scene, rejoins: readonly Rejoin[]): rea
     if (now === undefined || !isMove(scene, rejoin)) return [];
     const names = lastingNames(now);
     const temporary = ownAddresses(scene, context).filter((address) => !names.includes(address));
-    const id = bothStep(context.node.name);
+    if (temporary.length === 0) return [];
     const action = goal({ kind: 'peer-certificate', node: rejoin.removal.node, names, temporary, others: [] });
-    return temporary.length > 0 && board.add({ id, title: 'let etcd connect from the old and the new address', on: { lane }, actions: [action] }) ? [id] : [];
+    return [board.add({ id: `${context.node.name}/both-addresses`, title: 'let etcd connect from the old and the new address', on: { lane }, actions: [action] })].filter(
+      isPlanned,
+    );
   });
 }
 
@@ -68,24 +70,16 @@ export function peerCertificateToJoin(scene: Scene, context: NodeContext): reado
 }
 
 /** Removes the temporary addresses from the peer certificates when all control planes have moved. */
-export function planFinalAddresses(scene: Scene, contexts: readonly NodeContext[], needs: readonly Need[]): void {
+export function planFinalAddresses(scene: Scene, contexts: readonly NodeContext[], needs: readonly DraftNeed[]): void {
   const { board } = scene;
   const controlPlanes = contexts.filter(isControlPlane);
-  let before: readonly string[] = [];
+  const turns = new Turns(board, { needs });
   for (const context of controlPlanes) {
     const { name } = context.node;
     if (temporaryOf(scene, context).length === 0) continue;
     const names = lastingNames(board.read(laneOfNode(context), peerCertificateKey) ?? []);
     const others = controlPlanes.filter((other) => other !== context).map(addressOf);
-    const id = `${name}/final-addresses`;
     const action = goal({ kind: 'peer-certificate', node: name, names, temporary: [], others });
-    board.add({
-      id,
-      title: 'remove temporary addresses from the etcd peer certificate',
-      on: { lane: laneOfNode(context) },
-      needs: [...needs, ...after(...before)],
-      actions: [action],
-    });
-    before = [id];
+    turns.require({ id: `${name}/final-addresses`, title: 'remove temporary addresses from the etcd peer certificate', on: { lane: laneOfNode(context) }, actions: [action] });
   }
 }

@@ -1,4 +1,4 @@
-import { JOINED_READY_STEP, READY_STEP, REVOKE_STEP } from './addons/plan-addons.ts';
+import { READY_STEP, JOINED_READY_STEP, REVOKE_STEP } from './deploy/phases/settle.ts';
 import { CA_STEP, TOKEN_STEP } from './init.ts';
 import { ADDRESSES_STEP } from './kubelet-certificates.ts';
 import type { DeployAnswer } from './plan-deploy.ts';

@@ -1,37 +1,29 @@
-import type { Action } from '../actions/action.ts';
-import type { Need, Planned } from '../plan/plan.ts';
 import type { Leftovers } from '../actions/kinds/node-settings.ts';
 import { droppedSettingsKey } from '../actions/kinds/node-settings.ts';
 import type { NodeContext } from '../model/cluster.ts';
+import type { DraftNeed, SomeStep } from './board/step-handle.ts';
 import type { Scene } from './scene.ts';
-import { CONTROL_PLANES, after, goal } from './step-types.ts';
-import { joinStep, proveStep } from './join.ts';
-import { mendSteps } from './mend-member.ts';
+import { CONTROL_PLANES, goal } from './step-types.ts';
+import type { Pool, Draft } from './step-types.ts';
 
-export const nodeSettingsStep = (node: string): string => `${node}/settings`;
-export const returnStep = (node: string): string => `${node}/return`;
-export const returnActions = (node: string): readonly Planned<Action>[] => [goal({ kind: 'node-returned', node })];
+/** The step that lets a node take pods again after a drain. */
+export function returnDraft(node: string, title: string, pool: Pool): Draft {
+  return { id: `${node}/return`, title, on: { anyOf: pool }, actions: [goal({ kind: 'node-returned', node })] };
+}
 
 /** Drafts the return of a node that an earlier run drained, and that stays in the cluster. */
-export function planReturn({ board }: Scene, { node }: NodeContext, api: readonly Need[]): void {
-  board.add({ id: returnStep(node.name), title: 'accept pods again', on: { anyOf: CONTROL_PLANES }, needs: api, actions: returnActions(node.name) });
+export function planReturn({ board }: Scene, { node }: NodeContext, api: readonly DraftNeed[]): void {
+  board.add({ ...returnDraft(node.name, 'accept pods again', CONTROL_PLANES), needs: api });
 }
 
 const NOTHING_LEFT: Leftovers = { dropLabels: [], dropTaints: [], isRecorded: false, dropsAnnotations: false };
 
-/** Drafts labels and taints of a Node object. Does nothing if the file has none and none of kubewright's are left, or if the step is planned. */
-export function planNodeSettings(scene: Scene, { node }: NodeContext, api: readonly Need[]): void {
-  if (scene.board.has(nodeSettingsStep(node.name))) return;
+/** Drafts labels and taints of a Node object. Does nothing if the file has none and none of kubewright's are left. */
+export function planNodeSettings(scene: Scene, { node }: NodeContext, needs: readonly DraftNeed[]): SomeStep {
   const labels = node.labels.openFor(node.name);
   const taints = node.taints.openFor(node.name);
   const { dropLabels, dropTaints, isRecorded, dropsAnnotations } = scene.board.read(undefined, droppedSettingsKey(node.name, labels, taints)) ?? NOTHING_LEFT;
-  if (Object.keys(labels).length + taints.length === 0 && !isRecorded) return;
+  if (Object.keys(labels).length + taints.length === 0 && !isRecorded) return undefined;
   const action = { kind: 'node-settings', node: node.name, labels, taints, dropLabels, dropTaints, ...(dropsAnnotations && { dropsAnnotations }) } as const;
-  scene.board.add({
-    id: nodeSettingsStep(node.name),
-    title: 'set labels and taints',
-    on: { anyOf: CONTROL_PLANES },
-    needs: [...api, ...after(...mendSteps(node.name), joinStep(node.name), proveStep(node.name))],
-    actions: [goal(action)],
-  });
+  return scene.board.add({ id: `${node.name}/settings`, title: 'set labels and taints', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
 }

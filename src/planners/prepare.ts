@@ -12,6 +12,9 @@ import type { NodeContext, Role } from '../model/cluster.ts';
 import { archivesOf, programsOf } from '../parts/lists-of.ts';
 import type { Planned } from '../plan/plan.ts';
 import { artifactRef, blobOf } from './artifact-refs.ts';
+import type { StepHandle } from './board/step-handle.ts';
+import { byNode, after } from './board/step-handle.ts';
+import { Turns } from './board/turns.ts';
 import { fetchOf } from './fetch-of.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { apiProxyFiles, apiProxyOf } from './files/api-proxy.ts';
@@ -26,91 +29,58 @@ import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from './files/shutdown.
 import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls } from './files/system.ts';
 import { registryActions } from './registry-actions.ts';
 import type { Scene } from './scene.ts';
-import { artifactsOf, joinStateOf, laneOfNode, peerURLOf, traitsOf } from './scene.ts';
+import { artifactsOf, joinStateOf, laneOfNode, traitsOf, joinedControlPlanes, servingNodes } from './scene.ts';
 import { snapshotActions } from './snapshot-actions.ts';
-import type { Draft } from './step-types.ts';
 import { needsEtcdBridge } from './upgrade/needs-etcd-bridge.ts';
 import { runsOtherKubelet } from './upgrade/other-versions.ts';
-import { QUORUM_DEADLINE_MS, after, goal } from './step-types.ts';
+import { goal } from './step-types.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
 
-export const prepareStep = (node: string): string => `${node}/prepare`;
-export const imagesStep = (node: string): string => `${node}/images`;
-export const programsStep = (node: string): string => `${node}/programs`;
+/** The steps that prepare one machine. */
+export interface Preparation {
+  readonly machine: StepHandle;
+  readonly images: StepHandle;
+  readonly programs?: StepHandle;
+}
 
 /**
- * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster. There, a changed runtime restarts on one at a
- * time, while the others keep the quorum. If it fails on one, it restarts on no other.
+ * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster. If a changed runtime fails on one of them, it
+ * restarts on no other.
  */
-export function planPrepares(scene: Scene, contexts: readonly NodeContext[]): void {
+export function planPrepares(scene: Scene, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
   scene.board.look(...everyHostPackage.map((name) => ({ probe: 'package', name }) as const));
   scene.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
-  const living = contexts.filter((context) => context.node.role === 'control-plane' && joinStateOf(scene, context) === 'joined');
-  for (const context of contexts) planPrepare(scene, context, { ...turnOf(context, living), isGated: stopsContainers(scene) });
-}
-
-type Turn = Pick<Draft, 'needs' | 'gates' | 'isGated'>;
-
-/**
- * Whether containers may stop, because the runtime gets other packages or other files that it reads at its start. Mirrors of registries do not count, because it reads them when it
- * needs them.
- */
-const stopsContainers =
-  ({ wide }: Scene) =>
-  (actions: readonly Planned<Action>[]): boolean =>
-    actions.some(
-      ({ action }) =>
-        action.kind === 'packages' || (action.kind === 'unit' && action.unit === CONTAINERD_UNIT) || (action.kind === 'file' && containerdInputs(wide).includes(action.path)),
-    );
-
-function turnOf(context: NodeContext, living: readonly NodeContext[]): Turn {
-  const place = living.indexOf(context);
-  // A single control plane has no others that could serve in the meantime.
-  if (place === -1 || living.length === 1) return {};
-  const { name, address } = context.node;
-  const before = living.slice(0, place).map(({ node }) => prepareStep(node.name));
-  return { needs: after(...before), gates: [{ gate: 'etcd-spared', node: name, peerURL: peerURLOf(address.openFor(name)), deadlineMs: QUORUM_DEADLINE_MS }] };
+  const controlPlanes = joinedControlPlanes(scene, contexts);
+  const turns = new Turns(scene.board, { controlPlanes: servingNodes(controlPlanes) });
+  return byNode(contexts, (context) => planPrepare(scene, context, controlPlanes.includes(context) ? turns : new Turns(scene.board)));
 }
 
 /** Drafts what a host needs before kubeadm: packages, kernel settings, runtime, programs, kubelet unit, endpoint name and images. */
-export function planPrepare(scene: Scene, context: NodeContext, turn: Turn): void {
-  const { node } = context;
+export function planPrepare(scene: Scene, context: NodeContext, turns: Turns): Preparation {
+  const { board } = scene;
+  const { name } = context.node;
   const lane = laneOfNode(context);
+  const [prepareId, imagesId] = [`${name}/prepare`, `${name}/images`];
   const traits = traitsOf(scene, context);
   const family = traits && familyOf(traits.platform);
   if (traits === undefined || family === undefined || isHostsFileUnseen(scene, context)) {
     const why = obstacleOf(traits, family);
-    scene.board.refuse(prepareStep(node.name), lane, why);
-    scene.board.refuse(imagesStep(node.name), lane, why);
-    scene.board.skip(programsStep(node.name));
-    return;
+    return { machine: turns.refuse(prepareId, lane, why), images: board.refuse(imagesId, lane, why) };
   }
   const actions = prepareActions(scene, context, { traits, family });
   const later = sendsProgramsLast(scene, context) ? actions.filter(isOnlyForJoin) : [];
-  scene.board.add({
-    id: prepareStep(node.name),
-    title: 'prepare the machine',
-    on: { lane },
-    ...turn,
-    actions: actions.filter((action) => !later.includes(action)),
-  });
-  scene.board.add({
-    id: imagesStep(node.name),
-    title: scene.wide.pull === undefined ? 'import images' : 'pull images',
-    on: { lane },
-    needs: after(prepareStep(node.name)),
-    actions: imageActions(scene, context),
-  });
-  scene.board.add({
-    id: programsStep(node.name),
-    title: 'install the programs of Kubernetes',
-    on: { lane },
-    needs: after(prepareStep(node.name), imagesStep(node.name)),
-    actions: later,
-  });
+  const leftOut = scene.leftOut.get(name);
+  const machine =
+    leftOut === undefined
+      ? turns.require({ id: prepareId, title: 'prepare the machine', on: { lane }, actions: actions.filter((action) => !later.includes(action)) })
+      : turns.refuse(prepareId, lane, leftOut);
+  const title = scene.wide.pull === undefined ? 'import images' : 'pull images';
+  const images = board.add({ id: imagesId, title, on: { lane }, needs: after(machine), actions: imageActions(scene, context) });
+  const programs = board.add({ id: `${name}/programs`, title: 'install the programs of Kubernetes', on: { lane }, needs: after(machine, images), actions: later });
+  return { machine, images, programs };
 }
 
 /** A machine that joins a running cluster gets most programs while it imports its images. In a new cluster, machines wait for `kubeadm init` anyway. */

@@ -5,7 +5,6 @@ import { laneId } from '../plan/plan.ts';
 import { COREDNS_WORKLOAD } from '../parts/addons/coredns/coredns-objects.ts';
 import { FLANNEL_WORKLOAD } from '../parts/network/flannel/flannel-objects.ts';
 import { planDeploy } from './plan-deploy.ts';
-import { SAVED_STEP } from './remove-node.ts';
 import { clusterOf, plainEntry } from './testing/any-cluster.ts';
 import { departing } from './testing/departing.ts';
 import { inputFor } from './testing/deploy-input.ts';
@@ -27,29 +26,29 @@ it.each([
 
 it('etcd is saved on a control plane that stays, before a member leaves', () => {
   const { plan } = planDeploy(inputFor(left, living));
-  const saved = plan.steps.find(({ id }) => id === SAVED_STEP);
+  const saved = plan.steps.find(({ id }) => id === 'cluster/save-etcd-before-removal');
   expect(saved).toMatchObject({ on: { lane: 'cp-2' }, actions: [{ action: { kind: 'etcd-saved', node: 'cp-2' } }] });
-  expect(plan.steps.find(({ id }) => id === 'cp-3/leave-etcd')?.needs.map(({ step }) => step)).toContain(SAVED_STEP);
+  expect(plan.steps.find(({ id }) => id === 'cp-3/leave-etcd')?.needs.map(({ step }) => step)).toContain('cluster/save-etcd-before-removal');
 });
 
 it('etcd is not saved before a worker leaves', () => {
   const withoutWorker = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => name !== 'w-1') });
   const { plan } = planDeploy(inputFor(withoutWorker, departing(livingSnapshot(clusterOf(plainEntry)), 'w-1')));
   expect(plan.steps.map(({ id }) => id)).toContain('w-1/drain');
-  expect(plan.steps.map(({ id }) => id)).not.toContain(SAVED_STEP);
+  expect(plan.steps.map(({ id }) => id)).not.toContain('cluster/save-etcd-before-removal');
 });
 
 it('a removal does without the snapshot, and says so, if kubewright reaches no other control plane', () => {
   const unreached = { ...living, hosts: { ...living.hosts, [laneId('cp-1')]: unknown('no route'), [laneId('cp-2')]: unknown('no route') } };
   const { plan, risks } = planDeploy(inputFor(left, unreached));
-  expect(plan.steps.map(({ id }) => id)).not.toContain(SAVED_STEP);
+  expect(plan.steps.map(({ id }) => id)).not.toContain('cluster/save-etcd-before-removal');
   expect(risks).toContain('no other control plane can save etcd before cp-3 leaves it. Run kubewright backup first');
 });
 
 it('etcd is saved elsewhere if the last control plane is unreachable', () => {
   const unreached = { ...living, hosts: { ...living.hosts, [laneId('cp-2')]: unknown('no route') } };
   const { plan } = planDeploy(inputFor(left, unreached));
-  expect(plan.steps.find(({ id }) => id === SAVED_STEP)).toMatchObject({ on: { lane: 'cp-1' } });
+  expect(plan.steps.find(({ id }) => id === 'cluster/save-etcd-before-removal')).toMatchObject({ on: { lane: 'cp-1' } });
 });
 
 describe('the drain of a node that another one replaces', () => {

@@ -6,13 +6,16 @@ import type { ByArchitecture } from '../catalogue/architectures.ts';
 import { architectureNamed } from '../catalogue/architectures.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { ClusterWide, NodeContext } from '../model/cluster.ts';
+import { API_SERVER_PORT } from '../model/cluster.ts';
 import type { Features } from '../model/features.ts';
 import type { Reported } from '../model/reported.ts';
+import { parseReported } from '../model/reported.ts';
 import type { Parts } from '../parts/parts-of.ts';
 import type { LaneId, Slot } from '../plan/plan.ts';
 import { laneId, slotId } from '../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../facts/decisions/conntrack.ts';
 import type { ArtifactRefs } from './artifact-refs.ts';
+import type { ServingNode } from './board/disruption-guard.ts';
 import type { DraftBoard } from './draft-board.ts';
 import type { Restoration } from './restore/restoration.ts';
 import { sysctlNames } from './files/system.ts';
@@ -30,6 +33,8 @@ export interface Scene {
   readonly defaults: Features;
   readonly parts: Parts;
   readonly isContent: IsContent;
+  /** Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user. */
+  readonly leftOut: ReadonlyMap<string, string>;
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;
 }
@@ -38,6 +43,8 @@ export interface Scene {
 export type IsContent = (parts: readonly (string | Slot<'text'>)[], sha256: string) => boolean;
 
 export const laneOfNode = ({ node }: NodeContext): LaneId => laneId(node.name);
+
+export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 
@@ -64,6 +71,24 @@ const ETCD_PEER_PORT = 2380;
 /** The URL at which other members reach the etcd member of a node. */
 export function peerURLOf(address: string): string {
   return `https://${address}:${ETCD_PEER_PORT}`;
+}
+
+/** The URL of the API server on a control plane, by its own address. */
+export function apiServerOf({ node }: NodeContext): string {
+  return `https://${node.address.openFor(node.name)}:${API_SERVER_PORT}`;
+}
+
+/** These control planes, for `Turns`. */
+export function servingNodes(controlPlanes: readonly NodeContext[]): readonly ServingNode[] {
+  return controlPlanes.map((context) => {
+    const { name, address } = context.node;
+    return { node: name, server: parseReported('server', apiServerOf(context)), peerURL: peerURLOf(address.openFor(name)) };
+  });
+}
+
+/** The control planes that have joined, after the steps planned so far. */
+export function joinedControlPlanes(scene: Scene, contexts: readonly NodeContext[]): readonly NodeContext[] {
+  return contexts.filter((context) => isControlPlane(context) && joinStateOf(scene, context) === 'joined');
 }
 
 /** Facts that traits need and no action asks for. */

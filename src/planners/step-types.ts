@@ -1,6 +1,9 @@
 import type { Action } from '../actions/action.ts';
+import type { Disruption } from '../actions/disruption.ts';
 import type { Reported } from '../model/reported.ts';
-import type { LaneId, Need, Plan, Planned, Step } from '../plan/plan.ts';
+import type { LaneId, Plan, Planned, Step } from '../plan/plan.ts';
+import type { TurnOnControlPlane } from './board/disruption-guard.ts';
+import type { DraftNeed } from './board/step-handle.ts';
 
 /** A condition judged on fresh facts. */
 export type Gate =
@@ -52,18 +55,18 @@ export interface Draft {
   readonly id: string;
   readonly title: string;
   readonly on: { readonly lane: LaneId } | { readonly anyOf: Pool };
-  readonly needs?: readonly Need[];
+  readonly needs?: readonly DraftNeed[];
+  /** Conditions besides those that follow from what it disrupts. */
   readonly gates?: readonly Gate[];
-  /** Whether the actions that are still to be done need the gates. Default: always. */
-  readonly isGated?: (actions: readonly Planned<Action>[]) => boolean;
+  /** Disruptions that its actions do not show. */
+  readonly disrupts?: readonly Disruption[];
+  readonly turn?: TurnOnControlPlane;
   /** Goals and means, in order. A later action may rely on those before it. */
   readonly actions: readonly Planned<Action>[];
 }
 
 export const goal = (action: Action): Planned<Action> => ({ role: 'goal', action });
 export const means = (action: Action): Planned<Action> => ({ role: 'means', action });
-export const after = (...steps: readonly string[]): readonly Need[] => steps.map((step) => ({ step, when: 'succeeded' }));
-export const finished = (...steps: readonly string[]): readonly Need[] => steps.map((step) => ({ step, when: 'finished' }));
 
 /** Time that a gate waits for etcd members that restart or elect a leader. */
 export const QUORUM_DEADLINE_MS = 60_000;

@@ -1,8 +1,9 @@
 import { hostTraces } from '../facts/join-state.ts';
 import { clusterKey } from '../facts/keys.ts';
 import type { NodeContext } from '../model/cluster.ts';
+import type { StepHandle } from './board/step-handle.ts';
+import { isPlanned } from './board/step-handle.ts';
 import type { Removal } from './changes/departures.ts';
-import { prepareStep } from './prepare.ts';
 import type { Scene } from './scene.ts';
 import { joinStateOf, laneOfNode, peerURLOf } from './scene.ts';
 import { CONTROL_PLANES, QUORUM_DEADLINE_MS, goal } from './step-types.ts';
@@ -11,7 +12,7 @@ import { CONTROL_PLANES, QUORUM_DEADLINE_MS, goal } from './step-types.ts';
 export interface UnstartedMember {
   readonly address: string;
   /** The step that removes it. */
-  readonly step: string;
+  readonly step: StepHandle;
   /** No node of the file has its address. Somebody else may be adding it, so the user must allow the removal. */
   readonly isForeign: boolean;
 }
@@ -29,7 +30,7 @@ const unstartedKey = clusterKey(
 /** Drafts the removal of members whose machines were replaced during their join. A member at a foreign address stays unless it blocks a join of this plan. */
 export function planUnstartedMembers(scene: Scene, contexts: readonly NodeContext[], removals: readonly Removal[]): readonly UnstartedMember[] {
   const { board } = scene;
-  const isLeftOut = ({ node }: NodeContext): boolean => board.isRefused(prepareStep(node.name));
+  const isLeftOut = ({ node }: NodeContext): boolean => scene.leftOut.has(node.name);
   const joinsAgain = ({ node }: NodeContext): boolean => removals.some(({ successor }) => successor === node.name);
   const joinsEtcd = (context: NodeContext): boolean =>
     context.node.role === 'control-plane' && !isLeftOut(context) && (joinsAgain(context) || ['absent', 'partial'].includes(joinStateOf(scene, context)));
@@ -39,15 +40,14 @@ export function planUnstartedMembers(scene: Scene, contexts: readonly NodeContex
     if (!isWanted) return [];
     // The action and the gate also match members by name. No name of a node has a port.
     const { hostname: address, host: node } = new URL(peerURL);
-    const step = `cluster/remove-member-${address}`;
-    const isPlanned = board.add({
-      id: step,
+    const step = board.add({
+      id: `cluster/remove-member-${address}`,
       title: `remove the etcd member at ${address}, which never finished its join`,
       on: { anyOf: CONTROL_PLANES },
       gates: [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
       actions: [goal({ kind: 'member-absent', node, peerURL, isUnstarted: true })],
     });
-    return isPlanned ? [{ address, step, isForeign: owner === undefined }] : [];
+    return isPlanned(step) ? [{ address, step, isForeign: owner === undefined }] : [];
   });
 }
 

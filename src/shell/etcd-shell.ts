@@ -14,14 +14,17 @@ const MOST_FULL = 0.95;
 const OWN_STATUS = `ask() { status=$(${etcdctl('endpoint', 'status', '-w', 'json')}); }
 of() { printf '%s' "$status" | sed -n "s/.*\\"$1\\":\\([0-9]*\\).*/\\1/p"; }`;
 
-/** Moves etcd's leadership to another started voter. The JSON has the 64 bit member IDs in decimal, and the list has them in hexadecimal. */
-export const handOverShell = (node: string): string => `export KW_NODE=${quote(node)}
+/** Also defines `others`, which prints the other started voters. The JSON has the 64 bit member IDs in decimal, and the list has them in hexadecimal. */
+const leadership = (node: string): string => `export KW_NODE=${quote(node)}
 ${OWN_STATUS}
-ask
 others() { ${etcdctl('member', 'list')} | awk -F', ' '$3 != ENVIRON["KW_NODE"] && $2 == "started" && $6 == "false" {print $1}'; }
-if [ "$(of member_id)" = "$(of leader)" ]; then
+leads() { [ "$(of member_id)" = "$(of leader)" ]; }`;
+
+/** Moves etcd's leadership to another started voter. A member that does not answer does not lead, and its restart may be the repair. */
+export const handOverShell = (node: string): string => `${leadership(node)}
+if ask && leads; then
   for id in $(others); do
-    ${etcdctl('move-leader')} "$id" && break
+    if ${etcdctl('move-leader')} "$id"; then break; fi
   done
 fi`;
 
@@ -29,9 +32,9 @@ fi`;
 const ANSWERS = `answers() { ${etcdctl('get', 'kubewright')} > /dev/null 2>&1; }`;
 
 /** Defragments the database of the member on this node. The member does not answer meanwhile, so it must not be the leader. */
-export const defragShell = (node: string): string => `${handOverShell(node)}
+export const defragShell = (node: string): string => `${leadership(node)}
 ask
-if [ "$(of member_id)" = "$(of leader)" ] && [ -n "$(others)" ]; then printf '%s is still the leader of etcd, and all changes would wait for it\\n' "$KW_NODE"; exit 1; fi
+if leads && [ -n "$(others)" ]; then printf '%s is still the leader of etcd, and all changes would wait for it\\n' "$KW_NODE"; exit 1; fi
 free=$(df -Pk ${DATA} | awk 'NR == 2 { print $4 }')
 needed=$(($(of dbSizeInUse) / 1024 + ${SPARE_KIBIBYTES}))
 if [ "$free" -lt "$needed" ]; then printf 'No space left on device: etcd writes its database again in ${DATA}, which needs %s KiB, and %s KiB are free\\n' "$needed" "$free"; exit 1; fi

@@ -8,7 +8,7 @@ import { foreign } from '../model/foreign.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { clientCertificate } from './client-certificate.ts';
 import { certificateTextOf, privateKeyOf } from './pki-texts.ts';
-import { restartApiServer } from './run-phases.ts';
+import { restartControlPlane } from './run-phases.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { distrustIn, issuerOn, issuersIn } from './trust.ts';
 import { ScriptFailed, textOf } from './work.ts';
@@ -75,7 +75,7 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     const flag = `--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`;
     machine.write(manifest, machine.text(manifest).replaceAll(/--cluster-signing-cert-file=[^"]*/g, flag), machine.file(manifest) as { readonly mode: string });
     if (state === 'issued') reissue(machine);
-    await restartApiServer(work);
+    await restartControlPlane(work, 'etcd');
     machine.remove(CA_ROTATION_MARKS.controlPlane);
   },
   'kubelet-cas': async ({ state, given, certificates, proxy }, work) => {

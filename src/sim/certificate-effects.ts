@@ -8,7 +8,7 @@ import { known, unknown } from '../plan/fact.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { clientCertificate } from './client-certificate.ts';
 import { certificateTextOf, publicKeyOf } from './pki-texts.ts';
-import { awaitOn, restartApiServer } from './run-phases.ts';
+import { awaitOn, restartControlPlane } from './run-phases.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect } from './work.ts';
@@ -34,7 +34,7 @@ export const certificateEffects: { readonly [K in ActionKind]?: Effect<ActionByK
     machine.write(RENEWAL_MARK, '');
     await pause();
     change(machine, withWrittenCertificates);
-    await restartApiServer(work);
+    await restartControlPlane(work, 'etcd');
     change(machine, withRenewedCertificates);
     machine.remove(RENEWAL_MARK);
   },

@@ -92,7 +92,7 @@ it.each<readonly [what: string, damage: Damage, steps: readonly string[]]>([
   expect(planned.refused).toEqual([]);
   const steps = planned.plan.steps.map(({ id }) => id);
   expect(expected.filter((step) => !steps.includes(step))).toEqual([]);
-  expect(steps.filter((step) => /\/(join|clean|forget|init|reset)$/.test(step))).toEqual([]);
+  expect(steps.filter((step) => /\/(join|clean|forget|forget-join|init|reset)$/.test(step))).toEqual([]);
   expect(await judgeWorld(world, whole)).toEqual([]);
   expect((await planOn(world, loadedOf(whole))).plan.steps.map(({ id }) => id)).toEqual([]);
 });

@@ -116,7 +116,7 @@ describe('a defect is noticed', () => {
 
   it.each<readonly [defect: string, change: (plan: DeployPlan) => DeployPlan, expected: string]>([
     ['a machine that is joined again without being cleaned', withoutSteps(/\/clean$/), 'already exists'],
-    ['a machine that is wiped before its member is removed', withoutSteps(/\/forget$/), 'the data of member cp-3 is wiped while it is listed'],
+    ['a machine that is wiped before its member is removed', withoutSteps(/\/forget-join$/), 'the data of member cp-3 is wiped while it is listed'],
   ])('in a repair: %s', async (_defect, change, expected) => {
     expect((await goOn(await worldWithHalfJoined(), loaded, { change })).join('\n')).toContain(expected);
   });

@@ -27,7 +27,7 @@ import { restoreEffects } from './restore-effects.ts';
 import { keyEffects } from './key-effects.ts';
 import { saKeyEffects } from './sa-key-effects.ts';
 import { resetEffects } from './reset-effects.ts';
-import { awaitOn, awaitTruth, runPhases } from './run-phases.ts';
+import { awaitOn, awaitTruth, runPhases, whileDown } from './run-phases.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import { noteClaim } from './sim-ledger.ts';
 import type { SimWorld } from './sim-world.ts';
@@ -141,7 +141,11 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'place-secret': ({ path, slot }, work) => work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), { mode: path.endsWith('.key') ? '600' : '644' }),
   'nodes-ready': ({ nodes, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
-  'component-settings': (action, work) => rewrite(action, work, () => undefined),
+  'component-settings': (action, work) => {
+    const { component } = action;
+    const write = (): Promise<void> => rewrite(action, work, () => undefined);
+    return component === 'etcd' || component === 'kube-apiserver' ? whileDown(work, component, write) : write();
+  },
   'kubelet-certificate': ({ deadlineSeconds }, work) => awaitOn(work, deadlineSeconds, () => work.machine.has(KUBELET_SERVING_CERTIFICATE)),
   'rolled-out': ({ workload, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
 };

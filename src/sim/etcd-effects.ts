@@ -1,5 +1,6 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import type { EtcdDatabase } from '../model/etcd-database.ts';
+import { expectOthersServing, whileDown } from './run-phases.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import { ScriptFailed } from './work.ts';
 import type { Effect, Work } from './work.ts';
@@ -24,13 +25,9 @@ export const etcdEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]>
     const { world, machine } = work;
     const member = world.memberOf(machine);
     if (member?.name !== node || member.database === undefined) throw new ScriptFailed(`${machine.name} has no etcd member`);
-    world.startRestart(machine);
-    try {
-      await work.pause();
-      clusterIn(work).change(member, { database: { ...member.database, sizeBytes: member.database.usedBytes } });
-    } finally {
-      world.endRestart(machine);
-    }
+    expectOthersServing(work);
+    await whileDown(work, 'etcd', work.pause);
+    clusterIn(work).change(member, { database: { ...member.database, sizeBytes: member.database.usedBytes } });
   },
   'etcd-alarm-absent': (_action, work) => {
     const cluster = clusterIn(work);

@@ -1,5 +1,7 @@
 import type { ClusterFacts } from '../facts/cluster-facts.ts';
 import type { Phase } from './kubeadm-init.ts';
+import type { Restarting } from './sim-world.ts';
+import { forgetApiServerKeys } from './tokens-in-use.ts';
 import { ScriptFailed } from './work.ts';
 import type { Work } from './work.ts';
 
@@ -38,14 +40,27 @@ export async function awaitOn(work: Work, deadlineSeconds: number, holds: () => 
 
 const SERVES_WITHIN_SECONDS = 180;
 
-/** Restarts the API server of the machine, and waits until it serves. */
-export async function restartApiServer(work: Work): Promise<void> {
-  const { world, machine, pause } = work;
-  world.startRestart(machine);
+/** Does some work while the member or the API server of the machine is down. */
+export async function whileDown({ world, machine }: Work, what: Restarting, meanwhile: () => Promise<void>): Promise<void> {
+  world.startRestart(machine, what);
   try {
-    await pause();
-    await awaitOn(work, SERVES_WITHIN_SECONDS, () => world.isServing(machine));
+    await meanwhile();
   } finally {
     world.endRestart(machine);
   }
+}
+
+/** Records a violation unless all other control planes serve. Upgrades, renewals and rotations need that. */
+export function expectOthersServing({ world, machine }: Work): void {
+  const away = [...world.machines.values()].filter((other) => other !== machine && world.memberOf(other) !== undefined && !world.isServing(other));
+  if (away.length > 0) world.violations.push(`${machine.name} restarts while ${away.map(({ name }) => name).join(', ')} does not serve`);
+}
+
+/** Restarts the API server of the machine, with its etcd member or without, and waits until it serves. */
+export async function restartControlPlane(work: Work, what: Restarting, meanwhile: () => Promise<void> = work.pause): Promise<void> {
+  const { world, machine } = work;
+  expectOthersServing(work);
+  forgetApiServerKeys(machine);
+  await whileDown(work, what, meanwhile);
+  await awaitOn(work, SERVES_WITHIN_SECONDS, () => world.isServing(machine));
 }

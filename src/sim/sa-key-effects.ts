@@ -4,8 +4,8 @@ import { keyIdOf, publicKeyBlocks } from '../model/pem.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { privateKeyOf, publicKeyOf } from './pki-texts.ts';
 import { signingKeysIn, startControllers } from './pod-tokens.ts';
+import { restartControlPlane } from './run-phases.ts';
 import { setTokens, tokensOn } from './tokens-in-use.ts';
-import { restartApiServer } from './run-phases.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect } from './work.ts';
 
@@ -35,7 +35,7 @@ export const saKeyEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     }
     await pause();
     machine.write(SA_PUBLIC_KEYS, textOf(accepted, work), { mode: '644' });
-    await restartApiServer(work);
+    await restartControlPlane(work, 'kube-apiserver');
     machine.remove(SA_ROTATION_MARKS.apiServer);
   },
   'controllers-restarted': async (_action, { world, machine, pause }) => {

@@ -12,7 +12,6 @@ import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import type { DeployStep } from '../planners/step-types.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
 import type { SimCluster, SimMember } from './sim-cluster.ts';
-import { forgetApiServerKeys } from './tokens-in-use.ts';
 import { SimMachine } from './sim-machine.ts';
 import { apiServerVersion } from './versions.ts';
 
@@ -24,6 +23,9 @@ export interface Deed {
   readonly what: 'init' | 'join' | 'reset' | 'member added' | 'member removed' | 'node deleted';
   readonly node: string;
 }
+
+/** An API server uses only the member next to it, so it is down with that one too. */
+export type Restarting = 'etcd' | 'kube-apiserver';
 
 /** The machines and their cluster. It records what happens to the cluster. */
 export class SimWorld {
@@ -58,7 +60,7 @@ export class SimWorld {
   steps: ReadonlyMap<string, DeployStep> = new Map();
   /** Called at each moment when the power could fail within a script. It gets the machine and the number of such moments so far. */
   onMoment: (machine: SimMachine, moments: number) => void = () => undefined;
-  readonly #restarting = new Set<string>();
+  readonly #restarting = new Map<SimMachine, Restarting>();
   #moments = 0;
   #ids = 0;
 
@@ -85,17 +87,21 @@ export class SimWorld {
     this.#ids = other.#ids;
   }
 
-  /** Notes that the components of a control plane restart. No other one may restart or be down at that time. */
-  startRestart(machine: SimMachine): void {
+  /** Takes the etcd member or the API server of a machine down until `endRestart`. Records what the cluster loses by that. */
+  startRestart(machine: SimMachine, what: Restarting): void {
     const others = [...this.machines.values()].filter((other) => other !== machine && this.memberOf(other) !== undefined);
-    const away = others.filter((other) => this.#restarting.has(other.name) || !this.isServing(other));
-    if (away.length > 0) this.violations.push(`${machine.name} restarts while ${away.map(({ name }) => name).join(', ')} does not serve`);
-    this.#restarting.add(machine.name);
-    forgetApiServerKeys(machine);
+    const [hadQuorum, served] = [this.hasQuorum(), this.isServing(machine)];
+    const voters = this.cluster?.members.filter(({ isLearner }) => !isLearner).length ?? 0;
+    for (const other of this.#restarting.keys()) this.violations.push(`${machine.name} restarts while ${other.name} restarts`);
+    this.#restarting.set(machine, what);
+    // One of two members cannot restart without a pause, and the plan says so.
+    if (voters <= 2 && what === 'etcd') return;
+    if (hadQuorum && !this.hasQuorum()) this.violations.push(`etcd loses its quorum while ${machine.name} restarts`);
+    if (served && others.length > 0 && !others.some((other) => this.isServing(other))) this.violations.push(`${machine.name} stops the last API server`);
   }
 
   endRestart(machine: SimMachine): void {
-    this.#restarting.delete(machine.name);
+    this.#restarting.delete(machine);
   }
 
   moment(machine: SimMachine): void {
@@ -110,7 +116,13 @@ export class SimWorld {
   isAlive(member: SimMember): boolean {
     const address = new URL(member.peerURL).hostname;
     return [...this.machines.values()].some(
-      (machine) => machine.etcdMemberId === member.id && machine.hasKubelet && machine.has(manifestPath('etcd')) && !machine.hasExpired(ETCD_PEER) && machine.hasAddress(address),
+      (machine) =>
+        machine.etcdMemberId === member.id &&
+        this.#restarting.get(machine) !== 'etcd' &&
+        machine.hasKubelet &&
+        machine.has(manifestPath('etcd')) &&
+        !machine.hasExpired(ETCD_PEER) &&
+        machine.hasAddress(address),
     );
   }
 
@@ -126,7 +138,7 @@ export class SimWorld {
 
   /** Whether the API server on this machine is ready. It uses the etcd on the same machine, which must be a voter and see a quorum. */
   isServing(machine: SimMachine): boolean {
-    const member = this.memberOf(machine);
+    const member = this.#restarting.has(machine) ? undefined : this.memberOf(machine);
     return member !== undefined && !member.isLearner && this.isAlive(member) && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum();
   }
 

@@ -1,8 +1,9 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { configuredVersion } from '../facts/node-versions.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
+import type { Phase } from './kubeadm-init.ts';
 import { upgradePhases, workerPhases } from './kubeadm-upgrade.ts';
-import { awaitOn, runPhases } from './run-phases.ts';
+import { awaitOn, runPhases, restartControlPlane } from './run-phases.ts';
 import type { SimWorld } from './sim-world.ts';
 import { apiServerVersion } from './versions.ts';
 import { ScriptFailed } from './work.ts';
@@ -18,15 +19,15 @@ export function expectNewServers({ cluster, machines }: SimWorld): void {
 /** Effects of the actions that upgrade a node. */
 export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubeadm-upgraded': async (action, work) => {
-    const { world, machine } = work;
-    const phases = upgradePhases(world, machine, action);
-    world.startRestart(machine);
-    try {
-      await runPhases(work, phases);
-      await awaitOn(work, 60, () => world.isServing(machine));
-    } finally {
-      world.endRestart(machine);
-    }
+    const phases = upgradePhases(work.world, work.machine, action);
+    const isOfPod = ({ name }: Phase): boolean => action.pods.some((pod) => name.startsWith(`${pod.name}:`));
+    const [preflight, later] = [phases.slice(0, 1), phases.slice(1)];
+    await runPhases(work, preflight);
+    await restartControlPlane(work, 'etcd', () => runPhases(work, later.filter(isOfPod)));
+    await runPhases(
+      work,
+      later.filter((phase) => !isOfPod(phase)),
+    );
   },
   'etcd-saved': async ({ node }, { world, machine, pause }) => {
     await pause();

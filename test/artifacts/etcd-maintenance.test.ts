@@ -151,6 +151,7 @@ it('a full etcd is seen as full and healthy, and accepts changes again afterward
   // A second run after an interruption finds nothing to remove.
   expect(run(first, { kind: 'etcd-compacted' })).toMatchObject({ exitCode: 0 });
   for (const { name } of [...full].sort((a, b) => Number(a.isLeader) - Number(b.isLeader))) {
+    expect(run(name, { kind: 'etcd-handed-over', node: name })).toMatchObject({ exitCode: 0 });
     const { exitCode, output } = run(name, { kind: 'etcd-defragmented', node: name });
     expect({ exitCode, output: output.join('\n') }).toEqual({
       exitCode: 0,

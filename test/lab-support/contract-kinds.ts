@@ -31,7 +31,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'rotations of the CAs': ['admin-login', 'api-clients-restarted', 'ca-rotation-ended', 'cas-proven', 'control-plane-cas', 'kubelet-cas', 'new-cas', 'pod-cas', 'published-cas'],
   'rotations of the key for tokens': ['controllers-restarted', 'new-sa-key', 'pod-tokens', 'sa-key-rotation-ended', 'sa-keys', 'sa-keys-proven', 'secret-tokens', 'tokens-read'],
   'rotations of the key for Secrets': ['encryption-keys', 'encryption-secret', 'secrets-encrypted'],
-  'maintenance of etcd': ['etcd-alarm-absent', 'etcd-compacted', 'etcd-defragmented'],
+  'maintenance of etcd': ['etcd-alarm-absent', 'etcd-compacted', 'etcd-defragmented', 'etcd-handed-over'],
   'recovery and restore': ['etcd-alone', 'etcd-restored', 'etcd-set-aside', 'node-set-aside'],
   reset: ['given-back', 'ledger-closed', 'network-cleared', 'node-stopped'],
 };

@@ -1,5 +1,6 @@
 import { expiryProbes, firstExpiryKey, renewalMarkKey, withRenewedCertificates, RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
 import { quote } from '../../shell/quote.ts';
+import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import type { ComponentHealth } from './component-health.ts';
@@ -21,6 +22,7 @@ export interface CertificatesRenewedAction {
 export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
   words: ({ node, areWritten }) => (areWritten === true ? `restart the components of ${node} that still use old certificates` : `renew the certificates of ${node}`),
   details: ({ components, areWritten }) => ({ ...(areWritten !== true && { command: 'kubeadm certs renew all' }), restarts: components.map(({ name }) => name).join(', ') }),
+  disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => expiryProbes,
   progress: ({ days }, reading) => {
     const [expiry, mark] = [reading.read(firstExpiryKey(days)), reading.read(renewalMarkKey)];

@@ -2,6 +2,7 @@ import { fileKey } from '../../facts/keys.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
@@ -53,6 +54,7 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: component,
   }),
+  disrupts: ({ component }) => restartOf(component),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) => {
     const fact = reading.read(fileKey(path));

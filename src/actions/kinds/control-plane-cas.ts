@@ -4,6 +4,7 @@ import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
 import { ADMIN_CONF, CLUSTER_CA, KUBERNETES_DIR, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { restartOf } from '../disruption.ts';
 import type { MeansKind } from '../kind.ts';
 import { inputName } from '../kind.ts';
 import { CA_SHELL, trustEach } from './ca-rotation-shell.ts';
@@ -59,6 +60,7 @@ const WORDS: Readonly<Record<ControlPlaneCasAction['state'], (node: string) => s
 export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
   details: ({ components, state }) => ({ ...(state === 'issued' && { command: 'kubeadm certs renew all' }), restarts: components.map(({ name }) => name).join(', ') }),
+  disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => [],
   lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
   script: ({ state, components, given }) => ({

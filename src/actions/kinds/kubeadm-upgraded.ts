@@ -4,6 +4,7 @@ import { configuredVersionKey, podImageKey, withConfiguredVersion } from '../../
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { CONFIG_DIR, STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
@@ -125,6 +126,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       .map(({ name }) => name)
       .join(', '),
   }),
+  disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
   probes: ({ pods }) => [upgradeProbe, ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const)],
   progress: ({ version, isFirst, pods }, reading) => {
     const images = pods.map(({ name, image }) => ({ image, fact: reading.read(podImageKey(name)) }));

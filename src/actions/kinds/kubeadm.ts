@@ -150,6 +150,7 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
 export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   words: ({ node, role }) => `join ${node} as ${role === 'worker' ? 'a worker' : 'a control plane'} with kubeadm join`,
   details: ({ config }) => ({ command: 'kubeadm join --config kubeadm.yaml', file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config } }),
+  disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
   script: (action) => kubeadmScript('join', action.config, nextToJoin(action)),

@@ -84,6 +84,7 @@ const readerName = (reader: KubeconfigReader): string => ('unit' in reader ? rea
 export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
   words: ({ path, to, reader }) => `point ${path} to ${to}${reader === undefined ? '' : `, and restart ${readerName(reader)}`}`,
   details: ({ from, to, reader }) => ({ command: `server: ${from}  ->  server: ${to}`, ...(reader !== undefined && { restarts: readerName(reader) }) }),
+  disrupts: ({ reader }) => (reader !== undefined && 'program' in reader ? restartOf(reader.program) : []),
   probes: ({ path }) => [{ probe: 'kubeconfig', path }],
   progress: ({ path, to }, reading) => {
     const fact = reading.read(kubeconfigKey(path));

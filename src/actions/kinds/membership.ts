@@ -27,6 +27,7 @@ const STILL_UNSTARTED = `voters=$(printf '%s\\n' "$members" | awk -F', ' '$2 == 
 export const memberAbsentKind: Kind<MemberAbsentAction> = {
   words: ({ node }) => `remove the etcd member of ${node}`,
   details: () => ({ command: 'etcdctl member remove ID' }),
+  disrupts: () => ['membership'],
   probes: () => [],
   progress: ({ node, peerURL }, reading) => {
     const fact = reading.read(

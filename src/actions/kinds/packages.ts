@@ -29,6 +29,7 @@ function maskUnlessInstalled({ isInstalled }: PackageManagerShell, { package: na
 export const packagesKind: Kind<PackagesAction> = {
   words: ({ names, from }) => `install packages ${names.join(' ')}${from === undefined ? '' : ' from the bundle'}`,
   details: ({ names, manager }) => ({ command: managers[manager].installCommand(names) }),
+  disrupts: () => ['runtime'],
   probes: ({ names }) => names.map((name) => ({ probe: 'package', name })),
   progress: ({ names }, reading) => {
     const facts = names.map((name) => reading.read(packageKey(name)));

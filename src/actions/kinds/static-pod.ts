@@ -2,6 +2,7 @@ import { fileKey, processKey } from '../../facts/keys.ts';
 import type { ProcessFact } from '../../facts/host-facts.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
@@ -53,6 +54,7 @@ export const staticPodKind: Kind<StaticPodAction> = {
     file: { path, mode, owner, content: [content], ...(was.text !== undefined && { before: was.text }) },
     restarts: kill === undefined ? component : `${component} by killing it, because ${kill}`,
   }),
+  disrupts: ({ component }) => restartOf(component),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ component, path, mode, owner, content, flags }, reading) => {
     const fact = reading.read(fileKey(path));

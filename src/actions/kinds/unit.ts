@@ -1,5 +1,6 @@
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import type { UnitFact } from '../../facts/host-facts.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { STARTED_LATER, inputsRecord } from '../../facts/unit-inputs.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { Reading } from '../../plan/fact.ts';
@@ -59,6 +60,7 @@ export const unitKind: Kind<UnitAction> = {
   words: (action) => (action.want === 'enabled' ? `enable ${action.unit}` : `${verb(action)} ${action.unit}`),
   details: (action) =>
     action.want === 'enabled' ? { command: command('systemctl', 'enable', action.unit) } : { command: command('systemctl', verb(action), action.unit), restarts: action.unit },
+  disrupts: ({ unit, want }) => (unit === NODE_SERVICES.containerd && want === 'running' ? ['runtime'] : []),
   probes: (action) => [{ probe: 'unit', unit: action.unit }, ...action.inputs.map((path) => ({ probe: 'file', path, text: false }) as const)],
   progress,
   script: (action) => ({

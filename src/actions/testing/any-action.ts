@@ -121,6 +121,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'encryption-secret': fc.record({ key: fc.constantFrom(...encryptionKeys), slot, from: path }, { requiredKeys: ['key', 'slot'] }),
   'etcd-alarm-absent': fc.constant({}),
   'etcd-compacted': fc.constant({}),
+  'etcd-handed-over': fc.record({ node }),
   'etcd-defragmented': fc.record({ node }),
   'endpoint-answers': fc.record({ host: word, port: fc.nat(), authority: text }),
   'node-set-aside': fc.record({

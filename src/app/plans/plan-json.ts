@@ -33,13 +33,14 @@ export function toJson(cluster: string, plan: DeployPlan): PlanJson {
 }
 
 function stepJson(step: DeployStep): PlanJson['steps'][number] {
-  const { id, on, title, why, needs, gates } = step;
+  const { id, on, title, why, needs, takesDown, gates } = step;
   return {
     id,
     on: { ...on },
     title,
     why,
     needs,
+    ...(takesDown !== undefined && { takesDown }),
     gates: gates.map(gateWords),
     effect: { ...effectOf(step) },
     actions: step.actions.map(({ role, action }) => actionJson(role, action)),

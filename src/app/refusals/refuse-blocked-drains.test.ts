@@ -11,7 +11,7 @@ const pod = (name: string) => ({
   spec: { nodeName: 'w-1' },
   status: { conditions: [{ type: 'Ready', status: 'True' }] },
 });
-const removal = { plan: { steps: [] }, removals: [{ node: 'w-1', isDown: false }] } as unknown as DeployAnswer;
+const removal = { plan: { steps: [] }, removals: [{ node: 'w-1', health: 'healthy' }] } as unknown as DeployAnswer;
 
 it.each([
   [1, ['w-1 has 2 pods of the disruption budget shop/web, which lets 1 leave at a time. The drain ends only if their replacements become ready on other nodes']],
@@ -25,8 +25,8 @@ it.each([
 it('checks the budgets for a control plane whose member is down, unless its kubelet is silent', async () => {
   const budget = { metadata: { name: 'web', namespace: 'shop' }, spec: { selector: {} }, status: { disruptionsAllowed: 0 } };
   const host = { read: async () => [[budget], [pod('a')]].map((items) => JSON.stringify({ items })).join('\u001E') } as unknown as Host;
-  const check = (more: object) => refuseBlockedDrains({ ...removal, removals: [{ ...removal.removals[0]!, isDown: true, ...more }] }, host, new AbortController().signal);
-  await expect(check({ isServing: true })).rejects.toMatchObject({ code: 'refused' });
+  const check = (more: object) => refuseBlockedDrains({ ...removal, removals: [{ ...removal.removals[0]!, health: 'dead', ...more }] }, host, new AbortController().signal);
+  await expect(check({ health: 'etcd-down' })).rejects.toMatchObject({ code: 'refused' });
   expect(await check({})).toEqual([]);
 });
 

@@ -27,7 +27,8 @@ function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): r
   if (reviewed === undefined) return [`not reviewed: ${step.id}: ${step.title}`];
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
   const known = new Set(reviewed.actions.map(canonicalJson));
-  return step.actions.filter((action) => !known.has(canonicalJson(action))).map(({ title }) => `not reviewed: ${step.id}: ${title}`);
+  // The handover belongs to the restart that follows it. Plans of kubewright 0.1.0 have only the restart.
+  return step.actions.filter((action) => action.kind !== 'etcd-handed-over' && !known.has(canonicalJson(action))).map(({ title }) => `not reviewed: ${step.id}: ${title}`);
 }
 
 /** What the planner read differently this time. */

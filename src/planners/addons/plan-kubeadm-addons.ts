@@ -1,13 +1,12 @@
 import type { Action } from '../../actions/action.ts';
 import { decideConntrack } from '../../facts/decisions/conntrack.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import type { Need, Planned } from '../../plan/plan.ts';
+import type { Planned } from '../../plan/plan.ts';
+import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { clusterConfiguration, kubeProxyConfiguration, sharedPhaseConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, goal } from '../step-types.ts';
-
-export const KUBE_PROXY_STEP = 'cluster/kube-proxy';
 
 /** CoreDNS as kubeadm creates it. The goal is met unless somebody has deleted a part of it. */
 export function coreDnsGoal({ wide, defaults, board }: Scene): Planned<Action> {
@@ -16,11 +15,11 @@ export function coreDnsGoal({ wide, defaults, board }: Scene): Planned<Action> {
 }
 
 /** Drafts kube-proxy if somebody has deleted it. */
-export function planKubeProxy({ wide, defaults, parts, board }: Scene, hosts: readonly HostFacts[], needs: readonly Need[]): void {
-  if (parts.kubeProxy.owner === 'user') return;
+export function planKubeProxy({ wide, defaults, parts, board }: Scene, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
+  if (parts.kubeProxy.owner === 'user') return undefined;
   const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
-  board.add({
-    id: KUBE_PROXY_STEP,
+  return board.add({
+    id: 'cluster/kube-proxy',
     title: 'create kube-proxy again',
     on: { anyOf: CONTROL_PLANES },
     needs,

@@ -8,13 +8,15 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import type { LaneId, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
+import { byNode, isPlanned, after, ofNodes } from '../board/step-handle.ts';
+import type { StepHandle, SomeStep, StepsByNode, DraftNeed } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../draft-board.ts';
 import type { RefusedStep } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
+import { laneOfNode, servingNodes } from '../scene.ts';
 import { RENEWAL_TITLE, renewalActions } from '../settings/plan-certificate-renewal.ts';
-import { gatesOf } from '../settings/plan-components.ts';
 import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, after, goal, means } from '../step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 
 export interface RenewalInput {
@@ -58,11 +60,12 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
   const lost = controlPlanes.filter((context) => isLost(board, context));
   const obstacle = expiredAuthority(board, controlPlanes) ?? obstacleTo(cluster, snapshot, { controlPlanes, lost });
   if (obstacle !== undefined) return { obstacle };
-  for (const context of controlPlanes) planWriting(board, context);
+  const written = byNode(controlPlanes, (context) => planWriting(board, context));
   const signer = controlPlanes.map(laneOfNode).find((lane) => board.read(lane, fileKey(CA_KEY))?.type === 'file');
-  const kubelets = nodes.filter((context) => planKubelet(board, context, signer));
-  planRestarts(board, controlPlanes, { isRecovery: lost.length > 0 });
-  planProofs(board, { controlPlanes, kubelets });
+  const kubelets = byNode(nodes, (context) => planKubelet(board, context, signer, written.get(context.node.name)));
+  const renewed = planRestarts(board, controlPlanes, { written, kubelets, isRecovery: lost.length > 0 });
+  const concerned = [...new Set([...controlPlanes, ...nodes.filter(({ node }) => isPlanned(kubelets.get(node.name)))])];
+  planProofs(board, concerned, renewed, kubelets);
   return { plan: board.plan(desired), refused: board.refused() };
 }
 
@@ -103,36 +106,34 @@ const servingKey = platformKey('serving certificate that the kubelet got from th
   certificates[KUBELET_SERVING_CERTIFICATE] === undefined ? '' : KUBELET_SERVING_CERTIFICATE,
 );
 
-const kubeletStep = (name: string): string => `${name}/kubelet-certificate`;
-const writingStep = (name: string): string => `${name}/expired-certificates`;
-
-function planWriting(board: DraftBoard, context: NodeContext): void {
+function planWriting(board: DraftBoard, context: NodeContext): StepHandle {
   const { name } = context.node;
-  board.add({ id: writingStep(name), title: 'replace expired certificates', on: { lane: laneOfNode(context) }, actions: [goal({ kind: 'certificates-written', node: name })] });
+  return board.add({
+    id: `${name}/expired-certificates`,
+    title: 'replace expired certificates',
+    on: { lane: laneOfNode(context) },
+    actions: [goal({ kind: 'certificates-written', node: name })],
+  });
 }
 
-/** Drafts a new client certificate for a kubelet whose own has expired. Other kubelets renew theirs. Returns whether it is planned. */
-function planKubelet(board: DraftBoard, context: NodeContext, signer: LaneId | undefined): boolean {
+/** Drafts a new client certificate for a kubelet whose own has expired. Other kubelets renew theirs. */
+function planKubelet(board: DraftBoard, context: NodeContext, signer: LaneId | undefined, written: SomeStep): SomeStep {
   const { name } = context.node;
   const lane = laneOfNode(context);
-  const id = kubeletStep(name);
-  if ((board.read(lane, kubeletExpiredKey) ?? '') === '') return false;
-  if (signer === undefined) {
-    board.refuse(id, lane, `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`);
-    return false;
-  }
+  const id = `${name}/kubelet-certificate`;
+  if ((board.read(lane, kubeletExpiredKey) ?? '') === '') return undefined;
+  if (signer === undefined) return board.refuse(id, lane, `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`);
   const publicKey: Slot<'text'> = { slot: slotId(`kubelet-key/${name}`), type: 'text', secret: false, shown: `public key of the kubelet of ${name}` };
   const certificate: Slot<'text'> = { slot: slotId(`kubelet-certificate/${name}`), type: 'text', secret: false, shown: `client certificate of the kubelet of ${name}` };
-  const [key, signature] = [`${name}/kubelet-key`, `${name}/kubelet-signature`];
-  board.addMeans({
-    id: key,
+  const key = board.addMeans({
+    id: `${name}/kubelet-key`,
     title: 'make a new key for the kubelet',
     on: { lane },
-    needs: after(writingStep(name)),
+    needs: after(written),
     actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
   });
-  board.addMeans({
-    id: signature,
+  const signature = board.addMeans({
+    id: `${name}/kubelet-signature`,
     title: `sign the certificate of ${name}'s kubelet`,
     on: { lane: signer },
     needs: after(key),
@@ -147,32 +148,30 @@ function planKubelet(board: DraftBoard, context: NodeContext, signer: LaneId | u
   });
 }
 
+interface Replaced {
+  /** Steps that replace expired certificates of control planes, and of kubelets. */
+  readonly written: StepsByNode;
+  readonly kubelets: StepsByNode;
+  readonly isRecovery: boolean;
+}
+
 /** Drafts the renewal of each control plane. If certificates had expired, its gates also wait until the cluster answers again. */
-function planRestarts(board: DraftBoard, controlPlanes: readonly NodeContext[], { isRecovery }: { readonly isRecovery: boolean }): void {
-  const first = controlPlanes.flatMap(({ node }) => [writingStep(node.name), kubeletStep(node.name)]);
-  let before: readonly string[] = first;
+function planRestarts(board: DraftBoard, controlPlanes: readonly NodeContext[], { written, kubelets, isRecovery }: Replaced): readonly DraftNeed[] {
+  const needs = after(...controlPlanes.flatMap(({ node }) => [written.get(node.name), kubelets.get(node.name)]));
+  const turns = new Turns(board, { needs, controlPlanes: servingNodes(controlPlanes), ...(isRecovery && { gateDeadlineMs: RECOVERY_DEADLINE_MS }) });
   for (const context of controlPlanes) {
     const { name } = context.node;
-    const gates = gatesOf(context, controlPlanes);
-    board.addMeans({
-      id: `${name}/certificates`,
-      title: RENEWAL_TITLE,
-      on: { lane: laneOfNode(context) },
-      needs: after(...before),
-      gates: isRecovery ? gates.map((gate) => ({ ...gate, deadlineMs: RECOVERY_DEADLINE_MS })) : gates,
-      actions: renewalActions(board, context, { areWritten: board.has(writingStep(name)) }),
-    });
-    before = [`${name}/certificates`];
+    const actions = renewalActions(board, context, { areWritten: isPlanned(written.get(name)) });
+    turns.addMeans({ id: `${name}/certificates`, title: RENEWAL_TITLE, on: { lane: laneOfNode(context) }, actions });
   }
+  return turns.needs();
 }
 
 /**
  * Drafts the checks of kubelets: those of control planes, and those with new certificates. They get their serving certificates from the cluster. While an API server restarts, kubelets
  * that used it may be late with their reports, and on a busy machine their nodes are not Ready for a while.
  */
-function planProofs(board: DraftBoard, { controlPlanes, kubelets }: { readonly controlPlanes: readonly NodeContext[]; readonly kubelets: readonly NodeContext[] }): void {
-  const needs = after(...controlPlanes.map(({ node }) => `${node.name}/certificates`));
-  const concerned = [...new Set([...controlPlanes, ...kubelets])];
+function planProofs(board: DraftBoard, concerned: readonly NodeContext[], needs: readonly DraftNeed[], kubelets: StepsByNode): void {
   for (const context of concerned) {
     const { name, address } = context.node;
     const lane = laneOfNode(context);
@@ -182,7 +181,7 @@ function planProofs(board: DraftBoard, { controlPlanes, kubelets }: { readonly c
       id: `${name}/kubelet-port`,
       title: 'check the certificate of the kubelet',
       on: { lane },
-      needs: [...needs, ...after(kubeletStep(name))],
+      needs: [...needs, ...after(kubelets.get(name))],
       actions: [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports: [{ port: 10_250, certificate: file }] })],
     });
   }
@@ -191,7 +190,7 @@ function planProofs(board: DraftBoard, { controlPlanes, kubelets }: { readonly c
     id: 'cluster/nodes-ready',
     title: 'wait until the nodes are Ready',
     on: { anyOf: CONTROL_PLANES },
-    needs: [...needs, ...after(...names.map(kubeletStep))],
+    needs: [...needs, ...after(...ofNodes(kubelets, concerned))],
     actions: [means({ kind: 'nodes-ready', nodes: names, deadlineSeconds: READY_SECONDS })],
   });
 }

@@ -16,18 +16,20 @@ import type { OwnCluster } from './machine-of-node.ts';
 /** How the user must name the node to allow its departure: dead nodes with `--dead`, the others with `--allow CODE=NODE`. */
 export type DepartureConsent = 'remove' | 'dead' | 'rejoin' | 'reinstalled';
 
+/**
+ * - `kubelet-silent`: its etcd member is healthy, but its kubelet may neither confirm evictions nor stop static pods.
+ * - `etcd-down`: its kubelet has reported lately, so its pods may still serve, and they are evicted within their budgets.
+ * - `dead`: nothing of it works. Its pods and volumes are released once nothing runs on its machine.
+ */
+type LeavingHealth = 'healthy' | 'kubelet-silent' | 'etcd-down' | 'dead';
+
 /** A node that leaves the cluster, for good or to join again. */
 export interface Removal {
   /** Its name in the cluster. */
   readonly node: string;
   readonly role: Role;
   readonly lane: LaneId;
-  /** The node or its etcd member is down. Its member leaves first, and its pods and volumes are released once nothing runs on its machine. */
-  readonly isDown: boolean;
-  /** Only its etcd member is down. Its kubelet has reported lately, so its pods may still serve, and they are evicted within their budgets. */
-  readonly isServing?: true;
-  /** Its etcd member is healthy, but its kubelet is silent. It may neither confirm evictions nor stop static pods. */
-  readonly isSilent?: true;
+  readonly health: LeavingHealth;
   readonly consent: DepartureConsent;
   /** The name in the file with which its machine joins again. */
   readonly successor?: string;
@@ -62,7 +64,9 @@ export const formerMachine = (node: string): string => `former ${node}`;
 export type Departure = Removal | Unsupported | LeftOut;
 
 export const isRemoval = (answer: Departure): answer is Removal => 'consent' in answer;
-export const needsDrain = ({ isDown, isServing }: Removal): boolean => !isDown || isServing === true;
+export const needsDrain = ({ health }: Removal): boolean => health !== 'dead';
+/** The member of such a node leaves first. */
+export const isDown = ({ health }: Removal): boolean => health === 'dead' || health === 'etcd-down';
 export const isLeftOut = (answer: Departure): answer is LeftOut => 'leftOut' in answer;
 
 const aliveKey = (node: string) => clusterKey(`why ${node} is alive`, (cluster) => whyAlive(cluster, node) ?? '', String);
@@ -97,13 +101,13 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
     if (!isDead) return refuse('its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back', `--dead ${node}`);
     const alive = board.read(undefined, aliveKey(node));
     if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
-    return { node, role, lane, isDown: true, abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
+    return { node, role, lane, health: 'dead', abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
   }
   // The removal would clean the old machine, and leave the new one as it is.
   if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
   const why = whyNotNode(board, { node, lane }, context);
-  return why === undefined ? { node, role, lane, ...healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
+  return why === undefined ? { node, role, lane, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
 }
 
 const refusalOf =
@@ -123,12 +127,12 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
       if (to === node && old === board.read(undefined, departedKey(node)) && old !== undefined && !context.addresses.has(old)) return actsAsNode(node, old);
       if (context.dead.has(node)) return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
       const why = whyNotNode(board, { node, lane }, context);
-      return why === undefined ? { ...rejoins, ...healthOf(board, node) } : refusalOf(change)(why);
+      return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why);
     }
     case 'none':
       if (board.read(undefined, drainedKey(node)) !== true) return judgeBare(board, change, context);
       // An earlier run died before the node was out of the cluster. It has cleaned this machine, or another one is still to be cleaned.
-      return hasFormerMachine(board, node, context) ? leavesFormer(board, change) : { ...rejoins, isDown: false };
+      return hasFormerMachine(board, node, context) ? leavesFormer(board, change) : { ...rejoins, health: 'healthy' };
   }
 }
 
@@ -145,7 +149,7 @@ function hasFormerMachine(board: DraftBoard, node: string, context: DepartureCon
 
 function leavesFormer(board: DraftBoard, { node, role, to, what }: Rejoining): Removal {
   const changes = `leaves the cluster, and another machine joins under its name: ${what}`;
-  return { node, role, lane: laneId(formerMachine(node)), successor: to, ...healthOf(board, node), consent: 'rejoin', what: changes };
+  return { node, role, lane: laneId(formerMachine(node)), successor: to, health: healthOf(board, node), consent: 'rejoin', what: changes };
 }
 
 /** The machine is bare, and the cluster has a node of its name. Either it was reinstalled, or another machine had the name. */
@@ -165,7 +169,7 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
   }
   if (context.reinstalled?.has(node) === false) return { leftOut, node: to };
   const changes = 'has a reinstalled or replaced machine. The old node leaves the cluster, and the machine joins';
-  const removal = { node, role, lane, successor: to, isDown: true, consent: 'reinstalled', what: changes } as const;
+  const removal = { node, role, lane, successor: to, health: 'dead', consent: 'reinstalled', what: changes } as const;
   const old = addressOf(board, node);
   if (old === undefined || context.addresses.has(old) || hostTraces(board.reading(laneId(formerMachine(node)))) === 'none') return removal;
   return { ...removal, abandoned: old, what: `${changes}. The old machine at ${old} ${STAYS}` };
@@ -177,13 +181,13 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
 export function judgeReturning(board: DraftBoard, { node, role }: { readonly node: string; readonly role: Role }, context: DepartureContext): Removal | undefined {
   const lane = laneId(node);
   if (hostTraces(board.reading(lane)) !== 'some' || whyNotNode(board, { node, lane }, context) !== undefined) return undefined;
-  return { node, role, lane, successor: node, isDown: true, consent: 'rejoin', what: 'joins again: its machine still has files from its time as a node of this cluster' };
+  return { node, role, lane, successor: node, health: 'dead', consent: 'rejoin', what: 'joins again: its machine still has files from its time as a node of this cluster' };
 }
 
 /** A control plane without a healthy etcd member is down, even if its kubelet reports that it is Ready. */
-function healthOf(board: DraftBoard, node: string): Pick<Removal, 'isDown' | 'isServing' | 'isSilent'> {
+function healthOf(board: DraftBoard, node: string): LeavingHealth {
   const isSilent = board.read(undefined, silentKey(node));
-  if (board.read(undefined, memberKey(node)) === false) return { isDown: true, ...(isSilent === false && { isServing: true }) };
-  const isDown = board.read(undefined, aliveKey(node)) === '';
-  return { isDown, ...(!isDown && isSilent === true && { isSilent }) };
+  if (board.read(undefined, memberKey(node)) === false) return isSilent === false ? 'etcd-down' : 'dead';
+  if (board.read(undefined, aliveKey(node)) === '') return 'dead';
+  return isSilent === true ? 'kubelet-silent' : 'healthy';
 }

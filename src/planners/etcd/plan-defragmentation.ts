@@ -5,10 +5,11 @@ import type { Cluster } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
 import { laneId } from '../../plan/plan.ts';
+import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../draft-board.ts';
-import { gatesOf } from '../settings/plan-components.ts';
+import { servingNodes } from '../scene.ts';
 import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, after, goal, means } from '../step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../step-types.ts';
 
 export interface DefragmentationInput {
   readonly cluster: Cluster;
@@ -19,8 +20,6 @@ export interface DefragmentationInput {
 export type DefragmentationAnswer =
   /** `others`: members without a control plane in the cluster file. kubewright cannot defragment them. */
   { readonly plan: DeployPlan; readonly others: readonly string[] } | { readonly obstacle: { readonly why: string; readonly hint: string } };
-
-const COMPACT_STEP = 'cluster/compact-etcd';
 
 const membersKey = clusterKey(
   'etcd members with their leader and alarms',
@@ -38,33 +37,17 @@ export function planDefragmentation({ cluster, desired, snapshot }: Defragmentat
   const obstacle = obstacleIn(members);
   if (obstacle !== undefined) return { obstacle };
   const isFull = members.some(({ alarms = [] }) => alarms.includes('NOSPACE'));
-  if (isFull) board.addMeans({ id: COMPACT_STEP, title: 'remove old revisions from etcd', on: { anyOf: CONTROL_PLANES }, actions: [means({ kind: 'etcd-compacted' })] });
   const own = members.flatMap((member) => {
     const node = cluster.nodes.find(({ name, role }) => name === member.name && role === 'control-plane');
     return node === undefined ? [] : [{ member, context: contextOf(cluster, node) }];
   });
-  const contexts = own.map(({ context }) => context);
-  const planned: string[] = [];
+  const turns = new Turns(board, { controlPlanes: servingNodes(own.map(({ context }) => context)) });
+  if (isFull) turns.addMeans({ id: 'cluster/compact-etcd', title: 'remove old revisions from etcd', on: { anyOf: CONTROL_PLANES }, actions: [means({ kind: 'etcd-compacted' })] });
   for (const { context } of [...own].sort((a, b) => Number(a.member.isLeader) - Number(b.member.isLeader) || a.member.name.localeCompare(b.member.name))) {
     const { name } = context.node;
-    const id = `${name}/defragment-etcd`;
-    const isPlanned = board.add({
-      id,
-      title: 'defragment the database of etcd',
-      on: { lane: laneId(name) },
-      needs: after(planned.at(-1) ?? COMPACT_STEP),
-      gates: gatesOf(context, contexts),
-      actions: [goal({ kind: 'etcd-defragmented', node: name })],
-    });
-    if (isPlanned) planned.push(id);
+    turns.add({ id: `${name}/defragment-etcd`, title: 'defragment the database of etcd', on: { lane: laneId(name) }, actions: [goal({ kind: 'etcd-defragmented', node: name })] });
   }
-  board.add({
-    id: 'cluster/disarm-etcd',
-    title: 'let etcd accept changes again',
-    on: { anyOf: CONTROL_PLANES },
-    needs: after(planned.at(-1) ?? COMPACT_STEP),
-    actions: [goal({ kind: 'etcd-alarm-absent' })],
-  });
+  turns.add({ id: 'cluster/disarm-etcd', title: 'let etcd accept changes again', on: { anyOf: CONTROL_PLANES }, actions: [goal({ kind: 'etcd-alarm-absent' })] });
   const others = members.filter((member) => !own.some((each) => each.member === member));
   return { plan: board.plan(desired), others: others.map(({ name, id }) => name || id) };
 }

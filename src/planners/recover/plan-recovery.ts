@@ -11,14 +11,16 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import { membership } from '../../model/membership.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { LaneId, Need } from '../../plan/plan.ts';
+import type { LaneId } from '../../plan/plan.ts';
 import { KEPT_DIR } from '../../shell/remote-paths.ts';
+import type { SomeStep, DraftNeed } from '../board/step-handle.ts';
+import { finished, after } from '../board/step-handle.ts';
 import { DraftBoard } from '../draft-board.ts';
 import type { RefusedStep } from '../draft-board.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiUpstream } from '../files/api-proxy.ts';
-import { forgetStep, freeStep } from '../remove-node.ts';
+import { freeDraft, forgetDraft } from '../remove-node.ts';
 import type { DeployPlan } from '../step-types.ts';
-import { after, finished, goal } from '../step-types.ts';
+import { goal } from '../step-types.ts';
 import { judgeMembers } from './judge-members.ts';
 import type { Holder, RecoveryObstacle, Survivor } from './judge-members.ts';
 import { whyServing } from './seen-from-nodes.ts';
@@ -93,29 +95,25 @@ export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput
 
 /** Named after the data, so that a run that continues another one makes no second copy. */
 const keptIn = (log: EtcdLog | undefined): string => `${KEPT_DIR}/etcd-${log?.term ?? 0}-${log?.committed ?? 0}`;
-const asideStep = (node: string): string => `${node}/set-aside`;
-const upstreamStep = (node: string): string => `${node}/one-upstream`;
-
 function draft(board: DraftBoard, cluster: Cluster, { survivor, others, lost }: Survival): void {
   const lane = laneId(survivor.name);
   const own = cluster.nodes.find((node) => node.name === survivor.name);
   const address = own?.address.openFor(own.name) ?? '';
-  for (const node of cluster.nodes) planUpstream(board, cluster, { node, survivor: survivor.name, address });
-  for (const other of others) {
+  const upstreams = new Map<string, SomeStep>(cluster.nodes.map((node) => [node.name, planUpstream(board, cluster, { node, survivor: survivor.name, address })]));
+  const setAside = others.map((other) =>
     board.add({
-      id: asideStep(other),
+      id: `${other}/set-aside`,
       title: 'stop its control plane, and keep the data of etcd',
       on: { lane: laneId(other) },
-      needs: finished(upstreamStep(other)),
+      needs: finished(upstreams.get(other)),
       actions: [goal({ kind: 'etcd-set-aside', node: other, directory: keptIn(board.read(laneId(other), ownEtcdKey)?.log) })],
-    });
-  }
-  const step = `${survivor.name}/new-cluster`;
-  board.add({
-    id: step,
+    }),
+  );
+  const step = board.add({
+    id: `${survivor.name}/new-cluster`,
     title: 'continue etcd with only this member',
     on: { lane },
-    needs: [...after(...others.map(asideStep)), ...finished(...cluster.nodes.map(({ name }) => upstreamStep(name)))],
+    needs: [...after(...setAside), ...finished(...upstreams.values())],
     actions: [
       goal({ kind: 'etcd-alone', node: survivor.name, others: [...others, ...lost], directory: keptIn(survivor.log) }),
       goal({ kind: 'api-serving', node: survivor.name, address, server: `https://${address}:${API_SERVER_PORT}` }),
@@ -131,15 +129,15 @@ interface OneUpstream {
 }
 
 /** Clients of this node reach only the survivor, until `apply` adds new control planes. Machines without a proxy have no clients. */
-function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, address }: OneUpstream): void {
+function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, address }: OneUpstream): SomeStep {
   const lane = laneId(node.name);
   const upstream = apiUpstream({ name: survivor, address, port: API_SERVER_PORT });
   const upstreams = membership(upstream === undefined ? [] : [upstream], ({ name }) => name);
   const files = apiProxyFiles({ role: node.role, endpoint: wide.endpoint, upstreams, knowsConditions: true });
   const written = files.map((file) => ({ file, now: board.read(lane, fileKey(file.path)) }));
-  if (upstream === undefined || !written.every(({ now }) => now?.type === 'file')) return board.skip(upstreamStep(node.name));
-  board.add({
-    id: upstreamStep(node.name),
+  if (upstream === undefined || !written.every(({ now }) => now?.type === 'file')) return undefined;
+  return board.add({
+    id: `${node.name}/one-upstream`,
     title: `send API clients only to ${survivor}`,
     on: { lane },
     actions: [
@@ -153,26 +151,13 @@ interface Forgotten {
   readonly node: string;
   /** The control plane that answers. */
   readonly lane: LaneId;
-  readonly needs: readonly Need[];
+  readonly needs: readonly DraftNeed[];
 }
 
 /** Frees the pods and volumes of a lost node, and deletes its Node object. If its kubelet still runs, it is not lost, and stays. */
 function planForgetting(board: DraftBoard, { node, lane, needs }: Forgotten): void {
-  board.add({
-    id: freeStep(node),
-    title: `release the pods and volumes of ${node}`,
-    on: { lane },
-    needs,
-    gates: [{ gate: 'node-silent', node, deadlineMs: SILENT_DEADLINE_MS }],
-    actions: [goal({ kind: 'node-out-of-service', node })],
-  });
-  board.add({
-    id: forgetStep(node),
-    title: `delete the Node object of ${node}`,
-    on: { lane },
-    needs: [...needs, ...after(freeStep(node))],
-    actions: [goal({ kind: 'node-absent', node })],
-  });
+  const freed = board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: { lane }, needs });
+  board.add({ ...forgetDraft(node), on: { lane }, needs: [...needs, ...after(freed)] });
 }
 
 /** Without its manifest, the kubelet would not start etcd again. Without space, there would be no copy of the data. */

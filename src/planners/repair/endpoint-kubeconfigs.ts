@@ -7,15 +7,19 @@ import { usedKubeconfigs } from '../../rules/audit/evidence/kubeconfigs-of-machi
 import type { UsedKubeconfig } from '../../rules/audit/evidence/kubeconfigs-of-machines.ts';
 import { valueOf } from '../../facts/audit/components.ts';
 import { componentOn, isNode } from '../../rules/audit/evidence/machine.ts';
-import { after, goal } from '../step-types.ts';
-import { proveEndpointStep } from './endpoint-proofs.ts';
-import { endpointStep } from './endpoint-proxies.ts';
+import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts';
+import { isPlanned, after } from '../board/step-handle.ts';
+import { goal } from '../step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
 import { laneOfMachine, ownServerOf, repairsOf } from './repair-scene.ts';
 import type { RepairScene } from './repair-scene.ts';
 
-const peoplesStep = (node: string): string => `${node}/people-kubeconfigs`;
-const kubeconfigsStep = (node: string): string => `${node}/kubeconfigs`;
+/** The steps after which the endpoint works. */
+interface EndpointSteps {
+  readonly certificates: readonly SomeStep[];
+  readonly proxies: StepsByNode;
+  readonly proofs: StepsByNode;
+}
 
 const KUBELET = 'kubelet.service';
 
@@ -23,20 +27,19 @@ const KUBELET = 'kubelet.service';
  * Drafts other servers for kubeconfigs that depend on one other machine. The programs of a control plane use the API server on their own machine, as with kubeadm. All others use
  * the endpoint.
  */
-export function planKubeconfigs(scene: RepairScene, target: EndpointTarget, certificates: readonly string[]): readonly string[] {
+export function planKubeconfigs(scene: RepairScene, target: EndpointTarget, steps: EndpointSteps): readonly StepHandle[] {
   const wanted = repairsOf(scene, 'stable-endpoint').flatMap(({ nodes }) => nodes);
   const files = usedKubeconfigs(scene.view);
-  const planned: string[] = [];
+  const planned: StepHandle[] = [];
   for (const machine of scene.view.machines) {
     const here = files
       .filter((file) => file.machine.name === machine.name && wanted.some(({ node, where }) => node === machine.name && where === whereOf(file)))
-      .filter((file) => !leftToHand(scene, file, target));
+      .filter((file) => !leftToHand(scene, file, target, steps));
     const ofPrograms = here.filter(({ use }) => use !== 'people');
     // Kubeconfigs of people may have credentials that ended long ago. They are changed too, but a failure there blocks nothing else.
-    planFiles(scene, machine, { id: peoplesStep(machine.name), files: here.filter(({ use }) => use === 'people'), target, certificates });
+    planFiles(scene, machine, { id: `${machine.name}/people-kubeconfigs`, files: here.filter(({ use }) => use === 'people'), target, steps });
     if (ofPrograms.length === 0) continue;
-    planFiles(scene, machine, { id: kubeconfigsStep(machine.name), files: ofPrograms, target, certificates });
-    planned.push(kubeconfigsStep(machine.name));
+    planned.push(planFiles(scene, machine, { id: `${machine.name}/kubeconfigs`, files: ofPrograms, target, steps }));
   }
   return planned;
 }
@@ -44,12 +47,12 @@ export function planKubeconfigs(scene: RepairScene, target: EndpointTarget, cert
 const whereOf = ({ path, view }: UsedKubeconfig): string => `${path}:${view.line}`;
 
 /** Whether a person must change a file, because no other server in it would help, or because its machine gets no proxy. */
-function leftToHand(scene: RepairScene, file: UsedKubeconfig, target: EndpointTarget): boolean {
+function leftToHand(scene: RepairScene, file: UsedKubeconfig, target: EndpointTarget, { proxies }: EndpointSteps): boolean {
   const { machine, path, view } = file;
   const to = serverOf(file, target);
   const isServed = isNode(machine) || !target.isOurs || leadsBeside(file);
   // If this plan sets up a proxy, that proxy serves the name on the machine itself.
-  const staysAsItIs = view.server === to && !scene.board.has(endpointStep(machine.name));
+  const staysAsItIs = view.server === to && !isPlanned(proxies.get(machine.name));
   if (isServed && view.server !== to) return false;
   if (!isServed || staysAsItIs) {
     const why = isServed
@@ -71,16 +74,16 @@ interface PlannedFiles {
   readonly id: string;
   readonly files: readonly UsedKubeconfig[];
   readonly target: EndpointTarget;
-  readonly certificates: readonly string[];
+  readonly steps: EndpointSteps;
 }
 
-function planFiles({ board }: RepairScene, machine: Machine, { id, files, target, certificates }: PlannedFiles): void {
+function planFiles({ board }: RepairScene, machine: Machine, { id, files, target, steps }: PlannedFiles): StepHandle {
   const isOfPeople = files.every(({ use }) => use === 'people');
-  board.add({
+  return board.add({
     id,
     title: isOfPeople ? 'point the kubeconfigs of users to the endpoint' : 'point kubeconfigs to the endpoint',
     on: { lane: laneOfMachine(machine) },
-    needs: after(...certificates, ...(files.every(leadsBeside) ? [] : [proveEndpointStep(machine.name)])),
+    needs: after(...steps.certificates, files.every(leadsBeside) ? undefined : steps.proofs.get(machine.name)),
     actions: files.map((file) => actionOf(file, target)),
   });
 }

@@ -8,17 +8,17 @@ import { membership } from '../../model/membership.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { apiServerAddress, isNode } from '../../rules/audit/evidence/machine.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';
+import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
 import { API_PROXY_CA, API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiUpstream } from '../files/api-proxy.ts';
 import type { ApiProxy, ApiUpstream } from '../files/api-proxy.ts';
 import type { NodeFile } from '../files/patches.ts';
 import { hostsText, recorderFile } from '../files/system.ts';
-import { after, goal } from '../step-types.ts';
+import { goal } from '../step-types.ts';
 import { NO_AUTHORITY, authorityText } from './endpoint-proofs.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
 import { apiPort, laneOfMachine, notSeen } from './repair-scene.ts';
 import type { RepairScene } from './repair-scene.ts';
-
-export const endpointStep = (node: string): string => `${node}/endpoint`;
 
 const HOSTS_FILE = '/etc/hosts';
 const PACKAGES = ['haproxy', 'openssl'];
@@ -32,19 +32,19 @@ const managerKey = platformKey('keeps its packages by', ({ platform }): PackageM
 /**
  * Drafts the API proxy of kubewright's own clusters on every node. The endpoint's name then means the machine itself, and the proxy forwards to every control plane that answers.
  */
-export function planEndpointProxies(scene: RepairScene, target: EndpointTarget, certificates: readonly string[]): void {
+export function planEndpointProxies(scene: RepairScene, target: EndpointTarget, certificates: readonly SomeStep[]): StepsByNode {
+  const { board } = scene;
   const authority = authorityText(scene);
-  for (const machine of scene.view.machines.filter(isNode)) {
+  const plan = (machine: Machine): StepHandle => {
     const why = obstacleOn(scene, machine, authority);
-    const step = { id: endpointStep(machine.name), lane: laneOfMachine(machine) };
-    const manager = scene.board.read(step.lane, managerKey);
-    if (why !== undefined || authority === undefined) scene.board.refuse(step.id, step.lane, why ?? NO_AUTHORITY);
-    else if (manager === undefined || manager === 'none') scene.board.refuse(step.id, step.lane, NO_MANAGER);
-    else {
-      const actions = proxyActions(scene, machine, { target, authority, manager });
-      scene.board.add({ id: step.id, title: `set up an API proxy for ${target.host}`, on: { lane: step.lane }, needs: after(...certificates), actions });
-    }
-  }
+    const [id, lane] = [`${machine.name}/endpoint`, laneOfMachine(machine)];
+    const manager = board.read(lane, managerKey);
+    if (why !== undefined || authority === undefined) return board.refuse(id, lane, why ?? NO_AUTHORITY);
+    if (manager === undefined || manager === 'none') return board.refuse(id, lane, NO_MANAGER);
+    const actions = proxyActions(scene, machine, { target, authority, manager });
+    return board.add({ id, title: `set up an API proxy for ${target.host}`, on: { lane }, needs: after(...certificates), actions });
+  };
+  return new Map(scene.view.machines.filter(isNode).map((machine) => [machine.name, plan(machine)]));
 }
 
 /** Returns why no proxy can be set up there. All probes are requested first, so that planning for bare machines finds them. */

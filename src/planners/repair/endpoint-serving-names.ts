@@ -8,10 +8,15 @@ import type { Foreign } from '../../model/foreign.ts';
 import { apiServerAddress } from '../../rules/audit/evidence/machine.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';
 import { KUBEADM, sharedDocumentOf } from '../../rules/audit/evidence/shared-documents.ts';
+import { otherServerGates } from '../board/disruption-guard.ts';
+import type { StepHandle, SomeStep } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { Turns, TURN_DEADLINE_MS } from '../board/turns.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import { after, goal } from '../step-types.ts';
+import { goal } from '../step-types.ts';
+import type { Gate } from '../step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { apiPort, flagOf, laneOfMachine, notSeen, ownServerOf, repairsOf, servedWithout } from './repair-scene.ts';
+import { apiPort, flagOf, laneOfMachine, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-scene.ts';
 import type { RepairScene } from './repair-scene.ts';
 
 const servingNamesStep = (node: string): string => `${node}/serving-certificate`;
@@ -24,27 +29,13 @@ interface ServingFiles {
   readonly authorityKey: string;
 }
 
-/**
- * Drafts the new name in the certificate of every API server, one control plane after another. Returns the ids of all these steps, drafted or not. Nothing may use the name before
- * them.
- */
-export function planServingNames(scene: RepairScene, { host }: EndpointTarget, before: readonly string[]): readonly string[] {
-  let needs = before.slice(-1);
-  for (const machine of scene.view.controlPlanes) {
-    planOne(scene, machine, { host, needs });
-    const step = servingNamesStep(machine.name);
-    // If nothing is done here, because the certificate has the name or cannot be changed, the next step waits for the previous one.
-    if (scene.board.has(step)) needs = [step];
-  }
-  return scene.view.controlPlanes.map(({ name }) => servingNamesStep(name));
+/** Drafts the new name in the certificate of every API server, one control plane after another. Nothing may use the name before these steps. */
+export function planServingNames(scene: RepairScene, { host }: EndpointTarget, before: readonly StepHandle[]): readonly SomeStep[] {
+  const turns = new Turns(scene.board, { needs: after(...before) });
+  return scene.view.controlPlanes.map((machine) => planOne(scene, machine, host, turns));
 }
 
-interface Wanted {
-  readonly host: string;
-  readonly needs: readonly string[];
-}
-
-function planOne(scene: RepairScene, machine: Machine, { host, needs }: Wanted): void {
+function planOne(scene: RepairScene, machine: Machine, host: string, turns: Turns): SomeStep {
   const { board } = scene;
   const lane = laneOfMachine(machine);
   const files = servingFiles(machine);
@@ -53,7 +44,7 @@ function planOne(scene: RepairScene, machine: Machine, { host, needs }: Wanted):
   const now = board.read(lane, certificateKey(files.certificate));
   const file = board.read(lane, fileKey(files.certificate));
   if (now === undefined || file?.type !== 'file') return refused(scene, machine, `${files.certificate} could not be read`);
-  if (now.includes(host)) return;
+  if (now.includes(host)) return undefined;
   const shared = board.read(undefined, configMapEntryKey(KUBEADM.configMap, KUBEADM.key));
   const { state, why } = sharedDocumentOf(KUBEADM, shared);
   // This check comes first, because a text that cannot be read may also contain a credential.
@@ -63,15 +54,21 @@ function planOne(scene: RepairScene, machine: Machine, { host, needs }: Wanted):
   const config = kubeadmConfig(shared, machine, [...now, host]);
   if (config === undefined) return leaveUnreadable(scene, machine, 'it is not a ClusterConfiguration with an apiVersion');
   if (!hasAuthorityKey(machine, files)) return leaveWithoutKey(scene, machine, files, host);
-  board.add({
+  return turns.add({
     id: servingNamesStep(machine.name),
     title: `add ${host} to the certificate of the API server`,
     on: { lane },
-    needs: after(...needs),
-    gates: servedWithout(scene, machine.name),
+    gates: othersServe(scene, machine),
     // Uses the machine's own address, because the API server may not listen on loopback.
     actions: [goal({ kind: 'serving-names', names: [host], ...files, was: file.sha256, config: board.texts.add(config), shownAt: ownServerOf(machine).replace('https://', '') })],
   });
+}
+
+/** The API server does not restart, but a wrong certificate would make it useless. */
+function othersServe(scene: RepairScene, { name }: Machine): readonly Gate[] {
+  const all = servingMachines(scene);
+  const own = all.find(({ node }) => node === name);
+  return own === undefined ? [] : otherServerGates({ own, others: all.filter((other) => other !== own), gateDeadlineMs: TURN_DEADLINE_MS });
 }
 
 function servingFiles(machine: Machine): ServingFiles | undefined {
@@ -108,33 +105,33 @@ function kubeadmConfig(shared: Foreign, machine: Machine, names: readonly string
   return [init, { ...cluster, certificatesDir: SERVING_WORK_DIR, apiServer: { ...cluster.apiServer, certSANs } }].map(nodeText).join('---\n');
 }
 
-function refused({ board }: RepairScene, machine: Machine, why: string): void {
-  board.refuse(servingNamesStep(machine.name), laneOfMachine(machine), why);
+function refused({ board }: RepairScene, machine: Machine, why: string): StepHandle {
+  return board.refuse(servingNamesStep(machine.name), laneOfMachine(machine), why);
 }
 
 const SHARED = `${KUBEADM.key} of ConfigMap ${KUBEADM.configMap}`;
 
-function leaveCredential(scene: RepairScene, machine: Machine, host: string): void {
-  leave(scene, machine, `${SHARED} contains a password, a token or a key, which kubewright writes into no plan or journal`, [
+function leaveCredential(scene: RepairScene, machine: Machine, host: string): StepHandle {
+  return leave(scene, machine, `${SHARED} contains a password, a token or a key, which kubewright writes into no plan or journal`, [
     `on ${machine.name}, add ${host} to the names of the API server's certificate (kubeadm init phase certs apiserver), or remove the credential`,
   ]);
 }
 
-function leaveUnreadable(scene: RepairScene, machine: Machine, why: string): void {
-  leave(scene, machine, `${SHARED}, from which kubeadm makes the certificate of the API server, cannot be read: ${why}`, [
+function leaveUnreadable(scene: RepairScene, machine: Machine, why: string): StepHandle {
+  return leave(scene, machine, `${SHARED}, from which kubeadm makes the certificate of the API server, cannot be read: ${why}`, [
     'kubectl -n kube-system edit configmap kubeadm-config: make it one ClusterConfiguration that kubeadm reads',
   ]);
 }
 
-function leaveWithoutKey(scene: RepairScene, machine: Machine, { certificate, authorityKey }: ServingFiles, host: string): void {
-  leave(scene, machine, `${machine.name} has no ${authorityKey}, which must sign the certificate of its API server`, [
+function leaveWithoutKey(scene: RepairScene, machine: Machine, { certificate, authorityKey }: ServingFiles, host: string): StepHandle {
+  return leave(scene, machine, `${machine.name} has no ${authorityKey}, which must sign the certificate of its API server`, [
     `copy it from a control plane that has it, or sign a certificate for ${host} and save it as ${certificate}`,
   ]);
 }
 
 /** Leaves the change to a person, with the reason, under the finding that needs the name. */
-function leave(scene: RepairScene, machine: Machine, why: string, steps: readonly string[]): void {
+function leave(scene: RepairScene, machine: Machine, why: string, steps: readonly string[]): StepHandle {
   const [repair] = repairsOf(scene, 'stable-endpoint');
   if (repair !== undefined) scene.byHand.push({ code: repair.code, steps: [why, ...steps, 'then run the command again'] });
-  refused(scene, machine, why);
+  return refused(scene, machine, why);
 }

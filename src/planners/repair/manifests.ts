@@ -8,13 +8,15 @@ import { parseReported } from '../../model/reported.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import { after, goal, means } from '../step-types.ts';
+import type { SomeStep, StepHandle, DraftNeed } from '../board/step-handle.ts';
+import { after, unrefused } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
+import { goal, means } from '../step-types.ts';
 import type { Draft } from '../step-types.ts';
 import { withFlags, withoutVariables } from './manifest-edit.ts';
 import type { FlagEdit } from './manifest-edit.ts';
-import { flagOf, laneOfMachine, manifestOf, notSeen, ownServerOf, repairsOf, servedWithout } from './repair-scene.ts';
+import { flagOf, laneOfMachine, manifestOf, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-scene.ts';
 import type { RepairScene } from './repair-scene.ts';
-import { SHARED_KUBEADM_STEP } from './shared-values.ts';
 
 /** Changes in the manifest of one component on one machine. */
 interface WantedManifest {
@@ -31,35 +33,27 @@ const manifestStep = (node: string, component: string): string => `${node}/${com
 
 /**
  * Drafts the manifests of control planes, one machine at a time, sorted by name. Before the next one, the new process must run. An API server must also be ready at its own address
- * and be an endpoint of the service `kubernetes`. Returns the ids of the steps, for later steps.
+ * and be an endpoint of the service `kubernetes`. Returns the last step, if there is one.
  */
-export function planManifests(scene: RepairScene): readonly string[] {
-  let before: readonly string[] = [SHARED_KUBEADM_STEP].filter((step) => scene.board.has(step));
-  const planned: string[] = [];
+export function planManifests(scene: RepairScene, shared: SomeStep): readonly StepHandle[] {
+  const turns = new Turns(scene.board, { needs: after(...unrefused([shared])), controlPlanes: servingMachines(scene) });
   const all = wantedManifests(scene);
   const proofs = offerApiProofs(scene, new Set(all.filter(({ component }) => component === 'kube-apiserver').map(({ node }) => node)));
-  for (const wanted of all) {
-    const id = manifestStep(wanted.node, wanted.component);
-    planManifest(scene, wanted, wanted.component === 'kube-apiserver' ? [...before, ...proofs] : before);
-    if (!scene.board.has(id)) continue;
-    planned.push(id);
-    before = [id];
-  }
+  for (const wanted of all) planManifest(scene, wanted, turns, wanted.component === 'kube-apiserver' ? after(...proofs) : []);
   refuseUnseen(scene);
   leaveDisputed(scene);
-  return planned;
+  return turns.last();
 }
 
 /**
  * Offers a proof that the API server works, for each control plane on which this plan does not restart it. An earlier run may have restarted it, and ended before the proof. The
  * next restart must wait for that proof.
  */
-function offerApiProofs(scene: RepairScene, changed: ReadonlySet<string>): readonly string[] {
+function offerApiProofs(scene: RepairScene, changed: ReadonlySet<string>): readonly StepHandle[] {
   const rest = scene.view.controlPlanes.filter((machine) => !changed.has(machine.name) && componentOn(machine, 'kube-apiserver') !== undefined);
   return rest.map((machine) => {
     const id = `${machine.name}/prove-api`;
-    scene.board.offerMeans({ id, title: 'verify that its API server is ready', on: { lane: laneOfMachine(machine) }, actions: [servingProof(machine, [])] });
-    return id;
+    return scene.board.offerMeans({ id, title: 'verify that its API server is ready', on: { lane: laneOfMachine(machine) }, actions: [servingProof(machine, [])] });
   });
 }
 
@@ -99,7 +93,7 @@ function unwantedVariables(scene: RepairScene): readonly WantedManifest[] {
   );
 }
 
-function planManifest(scene: RepairScene, wanted: WantedManifest, before: readonly string[]): void {
+function planManifest(scene: RepairScene, wanted: WantedManifest, turns: Turns, needs: readonly DraftNeed[]): void {
   const { board, view } = scene;
   const { node, component } = wanted;
   const machine = view.machines.find(({ name }) => name === node);
@@ -107,11 +101,14 @@ function planManifest(scene: RepairScene, wanted: WantedManifest, before: readon
   if (machine === undefined || path === undefined) return leaveToHand(scene, wanted);
   board.look({ probe: 'file', path, text: true });
   const file = board.read(laneOfMachine(machine), fileKey(path));
-  if (file === undefined) return board.refuse(manifestStep(node, component), laneOfMachine(machine), `${path} could not be checked`);
+  if (file === undefined) {
+    board.refuse(manifestStep(node, component), laneOfMachine(machine), `${path} could not be checked`);
+    return;
+  }
   const text = file.type === 'file' && file.text !== undefined ? edited(file.text, wanted) : undefined;
   // The texts of a plan are shown and written to the journal.
   if (file.type !== 'file' || text === undefined || holdsCredential(text)) return leaveToHand(scene, wanted);
-  board.add(draftOf(scene, { ...wanted, machine, path, file, text, before }));
+  turns.add({ ...draftOf(scene, { ...wanted, machine, path, file, text }), needs });
 }
 
 function edited(manifest: string, { flags, variables }: WantedManifest): string | undefined {
@@ -129,10 +126,9 @@ interface ManifestChange extends WantedManifest {
   readonly path: string;
   readonly file: Extract<FileFact, { readonly type: 'file' }>;
   readonly text: string;
-  readonly before: readonly string[];
 }
 
-function draftOf(scene: RepairScene, { machine, component, path, flags, variables, file, text, before }: ManifestChange): Draft {
+function draftOf(scene: RepairScene, { machine, component, path, flags, variables, file, text }: ManifestChange): Draft {
   const isApiServer = component === 'kube-apiserver';
   const kill = isApiServer ? killReason(scene, machine, flags) : undefined;
   const pod = goal({
@@ -150,8 +146,6 @@ function draftOf(scene: RepairScene, { machine, component, path, flags, variable
     id: manifestStep(machine.name, component),
     title: titleOf(component, flags, variables),
     on: { lane: laneOfMachine(machine) },
-    needs: after(...before),
-    gates: isApiServer ? servedWithout(scene, machine.name) : [],
     actions: isApiServer ? [pod, servingProof(machine, flags)] : [pod],
   };
 }

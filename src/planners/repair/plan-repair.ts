@@ -61,8 +61,8 @@ export function repairProbes({ findings, view }: Omit<RepairInput, 'snapshot'>):
 
 function draftRepair({ findings, view, snapshot }: RepairInput): RepairScene {
   const scene: RepairScene = { board: new DraftBoard(snapshot), view, findings, byHand: [] };
-  planSharedValues(scene);
-  planStableEndpoint(scene, planManifests(scene));
+  const shared = planSharedValues(scene);
+  planStableEndpoint(scene, planManifests(scene, shared));
   planLeftovers(scene);
   return scene;
 }

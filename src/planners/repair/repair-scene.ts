@@ -11,8 +11,8 @@ import type { Finding } from '../../rules/finding.ts';
 import type { Repair } from '../../rules/repair.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { LaneId } from '../../plan/plan.ts';
+import type { ServingNode } from '../board/disruption-guard.ts';
 import type { DraftBoard } from '../draft-board.ts';
-import type { Gate } from '../step-types.ts';
 
 /** A finding that is not repaired here, with instructions for a person. */
 export interface ByHand {
@@ -57,15 +57,9 @@ export function ownServerOf(machine: Machine): string {
   return serverAt(apiServerAddress(machine), apiPort(machine));
 }
 
-const OTHERS_SERVE_MS = 120_000;
-
-/** While the API server of a control plane does not serve, another one must. If there is no other, there is nothing to wait for. */
-export function servedWithout({ view }: RepairScene, node: string): readonly Gate[] {
-  const others = view.controlPlanes.flatMap((machine) => {
-    const server = parseReported('server', ownServerOf(machine));
-    return machine.name === node || server === undefined ? [] : [{ node: machine.name, server }];
-  });
-  return others.length === 0 ? [] : [{ gate: 'api-served-without', node, others, deadlineMs: OTHERS_SERVE_MS }];
+/** The control planes, for `Turns`. Repairs restart no etcd member. */
+export function servingMachines({ view }: RepairScene): readonly ServingNode[] {
+  return view.controlPlanes.map((machine) => ({ node: machine.name, server: parseReported('server', ownServerOf(machine)) }));
 }
 
 /** The manifest from which a component of a machine was started. */

@@ -2,10 +2,10 @@ import { configMapEntry, configMapEntryKey } from '../../actions/kinds/config-ma
 import { foreign } from '../../model/foreign.ts';
 import type { Foreign } from '../../model/foreign.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
-import type { Need } from '../../plan/plan.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { passForeign } from '../../rules/audit/pass-foreign.ts';
 import type { SharedPlace } from '../../rules/repair.ts';
+import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../step-types.ts';
 import type { ByHand, RepairScene } from './repair-scene.ts';
 import { restartDigest, restartOfWorkload, rolloutObstacle } from './restart-workload.ts';
@@ -23,7 +23,7 @@ export interface EntryEdit extends Entry {
 export interface SharedStep {
   readonly id: string;
   readonly title: string;
-  readonly needs?: readonly Need[];
+  readonly needs?: readonly DraftNeed[];
   readonly edits: readonly EntryEdit[];
   /** The workload whose pods have read the entry. They restart in the same step. */
   readonly restarts?: string;
@@ -36,7 +36,7 @@ interface Change extends Entry {
 }
 
 /** Drafts a change of shared state through any control plane. Entries are read as the earlier steps leave them. A step changes each entry only once. */
-export function planSharedEdit(scene: RepairScene, { id, title, needs = [], edits, restarts }: SharedStep): void {
+export function planSharedEdit(scene: RepairScene, { id, title, needs = [], edits, restarts }: SharedStep): SomeStep {
   const { board } = scene;
   const entries = new Map(edits.map(({ configMap, key }) => [`${configMap} ${key}`, { configMap, key }] as const));
   const changes = [...entries.values()].flatMap((entry) =>
@@ -46,13 +46,13 @@ export function planSharedEdit(scene: RepairScene, { id, title, needs = [], edit
       edits.filter(({ configMap, key }) => configMap === entry.configMap && key === entry.key),
     ),
   );
-  if (changes.length === 0) return;
+  if (changes.length === 0) return undefined;
   const obstacle = restarts === undefined ? undefined : rolloutObstacle(scene, restarts);
   if (obstacle !== undefined) return board.refuse(id, undefined, obstacle);
   const digest = restartDigest(changes.map(({ text }) => text));
   const due = restarts === undefined ? {} : { restartDue: { workload: restarts, digest } };
   const actions = changes.map((change) => goal({ ...configMapEntry(change, (each) => board.texts.add(each)), ...due }));
-  board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions: [...actions, ...(restarts === undefined ? [] : restartOfWorkload(restarts, digest))] });
+  return board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions: [...actions, ...(restarts === undefined ? [] : restartOfWorkload(restarts, digest))] });
 }
 
 /** Applies all edits of one entry. If the flag table does not allow the result in shared state, a person gets instructions with the reason. */

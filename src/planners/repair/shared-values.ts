@@ -1,5 +1,6 @@
 import type { SharedPlace } from '../../rules/repair.ts';
 import { KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
+import type { SomeStep } from '../board/step-handle.ts';
 import { repairsOf } from './repair-scene.ts';
 import type { ByHand, RepairScene } from './repair-scene.ts';
 import { planSharedEdit } from './shared-edit.ts';
@@ -14,13 +15,15 @@ interface WantedValue {
   readonly to: string | undefined;
 }
 
-export const SHARED_KUBEADM_STEP = 'shared/kubeadm-config';
-
-/** Drafts changes of shared state, before any machine changes. So a node that joins or is upgraded in the meantime gets no value of another machine. */
-export function planSharedValues(scene: RepairScene): void {
+/** Drafts changes of shared state, before any machine changes. So a node that joins or is upgraded in the meantime gets no value of another machine. Returns the step for kubeadm-config. */
+export function planSharedValues(scene: RepairScene): SomeStep {
   const wanted = wantedValues(scene);
   const of = ({ configMap }: { readonly configMap: string }) => wanted.filter(({ place }) => place.configMap === configMap);
-  planSharedEdit(scene, { id: SHARED_KUBEADM_STEP, title: 'remove values of one machine from kubeadm-config', edits: [...editsOf(of(KUBEADM)), ...etcdEndpoints(scene)] });
+  const ofKubeadm = planSharedEdit(scene, {
+    id: 'shared/kubeadm-config',
+    title: 'remove values of one machine from kubeadm-config',
+    edits: [...editsOf(of(KUBEADM)), ...etcdEndpoints(scene)],
+  });
   planSharedEdit(scene, { id: 'shared/kubelet-config', title: 'remove values of one machine from kubelet-config', edits: editsOf(of(KUBELET)) });
   planSharedEdit(scene, {
     id: 'shared/kube-proxy',
@@ -28,6 +31,7 @@ export function planSharedValues(scene: RepairScene): void {
     edits: editsOf(of(KUBE_PROXY)),
     restarts: KUBE_PROXY_WORKLOAD,
   });
+  return ofKubeadm;
 }
 
 function wantedValues(scene: RepairScene): readonly WantedValue[] {

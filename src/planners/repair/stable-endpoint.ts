@@ -1,8 +1,10 @@
+import { isNode } from '../../rules/audit/evidence/machine.ts';
 import { KUBEADM, KUBE_PROXY_KUBECONFIG, KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
-import { after } from '../step-types.ts';
+import type { StepHandle, StepsByNode } from '../board/step-handle.ts';
+import { isPlanned, after } from '../board/step-handle.ts';
 import { planKubeconfigs } from './endpoint-kubeconfigs.ts';
 import { offerEndpointProofs } from './endpoint-proofs.ts';
-import { endpointStep, planEndpointProxies } from './endpoint-proxies.ts';
+import { planEndpointProxies } from './endpoint-proxies.ts';
 import { planServingNames } from './endpoint-serving-names.ts';
 import { endpointTarget, leadsNowhere } from './endpoint-target.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
@@ -12,37 +14,35 @@ import { planSharedEdit } from './shared-edit.ts';
 import type { EntryEdit } from './shared-edit.ts';
 import { withValue } from './yaml-edit.ts';
 
-const ENDPOINT_KUBE_PROXY_STEP = 'shared/kube-proxy-endpoint';
-const ENDPOINT_SHARED_STEP = 'shared/endpoint';
-
 /**
  * Drafts the change to an endpoint that does not name a single machine. Each step comes after those that it relies on. First, every certificate gets the name. Then the proxies
  * start, and each machine proves that the endpoint answers there. kube-proxy and the files on machines follow. Settings for machines that join change last, so shared state never
  * names an address that nobody serves. If a step is refused, those that rely on it are refused too. `before`: steps that restart API servers.
  */
-export function planStableEndpoint(scene: RepairScene, before: readonly string[]): void {
+export function planStableEndpoint(scene: RepairScene, before: readonly StepHandle[]): void {
   if (repairsOf(scene, 'stable-endpoint').length === 0) return;
   const target = endpointTarget(scene);
   const why = leadsNowhere(scene, target);
   if (why !== undefined) return leaveToHand(scene, target, why);
   const certificates = planServingNames(scene, target, before);
-  if (target.isOurs) planEndpointProxies(scene, target, certificates);
-  const proofs = offerEndpointProofs(scene, target, (node) => [...certificates, ...(target.isOurs ? [endpointStep(node)] : [])]);
-  sayUnchanged(scene, target);
+  const proxies: StepsByNode = target.isOurs ? planEndpointProxies(scene, target, certificates) : new Map();
+  const proofs = offerEndpointProofs(scene, target, (node) => [...certificates, proxies.get(node)]);
+  const ofAllNodes = scene.view.machines.filter(isNode).map(({ name }) => proofs.get(name));
+  if (![...proxies.values()].some(isPlanned)) sayUnchanged(scene, target);
   const edits = sharedEdits(scene, target);
   const isOfProxy = ({ configMap }: EntryEdit): boolean => configMap === KUBE_PROXY_KUBECONFIG.configMap;
-  planSharedEdit(scene, {
-    id: ENDPOINT_KUBE_PROXY_STEP,
+  const kubeProxy = planSharedEdit(scene, {
+    id: 'shared/kube-proxy-endpoint',
     title: `point kube-proxy to ${target.host}`,
-    needs: after(...proofs),
+    needs: after(...ofAllNodes),
     edits: edits.filter(isOfProxy),
     restarts: KUBE_PROXY_WORKLOAD,
   });
-  const files = planKubeconfigs(scene, target, certificates);
+  const files = planKubeconfigs(scene, target, { certificates, proxies, proofs });
   planSharedEdit(scene, {
-    id: ENDPOINT_SHARED_STEP,
+    id: 'shared/endpoint',
     title: `point joining machines to ${target.host}`,
-    needs: after(...proofs, ...files, ENDPOINT_KUBE_PROXY_STEP),
+    needs: after(...ofAllNodes, ...files, kubeProxy),
     edits: edits.filter((edit) => !isOfProxy(edit)),
   });
 }
@@ -59,7 +59,6 @@ function leaveToHand(scene: RepairScene, { host, server }: EndpointTarget, why: 
 
 /** Reports places that have the right value and still lead to one machine. No new text fixes that, only a change of the server behind the name. */
 function sayUnchanged(scene: RepairScene, target: EndpointTarget): void {
-  if (scene.view.machines.some(({ name }) => scene.board.has(endpointStep(name)))) return;
   for (const { code, shared } of repairsOf(scene, 'stable-endpoint')) {
     const same = shared.filter(({ configMap, value }) => value === targetIn(configMap, target));
     const steps = same.map(

@@ -4,7 +4,9 @@ import { fileKey, ledgerKey } from '../../facts/keys.ts';
 import { hasRemains, isBegun } from '../../facts/ledger/ledger-facts.ts';
 import type { LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { LaneId, Need, Planned } from '../../plan/plan.ts';
+import type { LaneId, Planned } from '../../plan/plan.ts';
+import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
+import { isPlanned } from '../board/step-handle.ts';
 import type { DraftBoard } from '../draft-board.ts';
 import { HOSTS_FILE, withoutEndpoint } from '../files/system.ts';
 import { goal } from '../step-types.ts';
@@ -19,37 +21,34 @@ interface FormerNode {
   readonly node: string;
   /** Its machine, if that is listed under another name. */
   readonly lane?: LaneId;
-  readonly needs?: readonly Need[];
+  readonly needs?: readonly DraftNeed[];
   /** The machine joins again in the same plan. Later steps are planned for its state after the reset. */
   readonly rejoins?: boolean;
 }
 
-export const resetStep = (node: string): string => `${node}/reset`;
+/** What stays on the machine, which containers of other software end, and the step if there is one. */
+interface MachineReset extends Pick<WhatGoes, 'stays' | 'others'> {
+  readonly step?: StepHandle;
+}
 
-/** Drafts the step that gives a machine back in the state that its ledger describes. Returns what stays there, and which containers of other software end. */
-export function planMachineReset(board: DraftBoard, { node, lane = laneId(node), needs = [], rejoins = false }: FormerNode): Pick<WhatGoes, 'stays' | 'others'> {
-  const id = resetStep(node);
+/** Drafts the step that gives a machine back in the state that its ledger describes. */
+export function planMachineReset(board: DraftBoard, { node, lane = laneId(node), needs = [], rejoins = false }: FormerNode): MachineReset {
+  const id = `${node}/reset`;
   const ledger = board.read(lane, ledgerKey);
-  if (ledger === undefined) {
-    board.refuse(id, lane, 'the machine could not be checked');
-    return NOTHING;
-  }
+  if (ledger === undefined) return { ...NOTHING, step: board.refuse(id, lane, 'the machine could not be checked') };
   if (!hasRemains(ledger)) return NOTHING;
-  if (isHostsFileUnseen(board, lane, ledger)) {
-    board.refuse(id, lane, `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`);
-    return NOTHING;
-  }
+  if (isHostsFileUnseen(board, lane, ledger))
+    return { ...NOTHING, step: board.refuse(id, lane, `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`) };
   const { items: all, stays, keeps, others } = decideWhatGoes(ledger);
   // Only the digest is known of a file that is restored. This file is edited again later, so its text must be known.
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
   const closed = goal({ kind: 'ledger-closed', stays, keeps });
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
-    board.add({ id, title: 'remove uploaded files', on: { lane }, needs, actions: [closed] });
-    return { stays, others: [] };
+    return { stays, others: [], step: board.add({ id, title: 'remove uploaded files', on: { lane }, needs, actions: [closed] }) };
   }
   const hostsText = textWithoutEndpoint(board, lane);
-  const isPlanned = board.add({
+  const step = board.add({
     id,
     title: 'remove the cluster from the machine',
     on: { lane },
@@ -62,8 +61,8 @@ export function planMachineReset(board: DraftBoard, { node, lane = laneId(node),
       closed,
     ],
   });
-  if (rejoins && isPlanned) board.foretell(lane, (host) => hostAfterReset(host, { items, ledger, hostsText }));
-  return { stays, others };
+  if (rejoins && isPlanned(step)) board.foretell(lane, (host) => hostAfterReset(host, { items, ledger, hostsText }));
+  return { stays, others, step };
 }
 
 function textWithoutEndpoint(board: DraftBoard, lane: LaneId): string | undefined {

@@ -4,9 +4,11 @@ import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
+import type { SomeStep } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode, peerURLOf } from '../scene.ts';
-import { after, goal, means } from '../step-types.ts';
+import { goal, means } from '../step-types.ts';
 import type { Restoration } from './restoration.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from './restoration.ts';
 
@@ -23,15 +25,13 @@ export function restoreActions({ release }: Scene, { node }: NodeContext, restor
   ];
 }
 
-const restoredStep = (node: string): string => `${node}/restored`;
-
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
-export function planRestored({ board }: Scene, contexts: readonly NodeContext[], settled: readonly string[]): void {
+export function planRestored({ board }: Scene, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
   for (const context of contexts) {
     // If the machine cannot be reached, no step is reported as left out.
     if (board.read(laneOfNode(context), fileKey(RESTORE_MARK))?.type !== 'file') continue;
     board.add({
-      id: restoredStep(context.node.name),
+      id: `${context.node.name}/restored`,
       title: 'finish the restore',
       on: { lane: laneOfNode(context) },
       needs: after(...settled),

@@ -6,9 +6,11 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
 import { KEPT_DIR, RESTORE_MARK, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { after } from '../board/step-handle.ts';
 import { DraftBoard } from '../draft-board.ts';
 import { laneOfNode } from '../scene.ts';
-import { after, goal, means } from '../step-types.ts';
+import { goal, means } from '../step-types.ts';
+import type { Draft } from '../step-types.ts';
 import type { ReplacedCluster, Restoration } from './restoration.ts';
 
 interface Beginning {
@@ -30,45 +32,35 @@ export function beginBoard(
   return { board, snapshot: board.foretold() };
 }
 
-const SAVE_STEP = 'cluster/save-etcd';
-/** Everything else waits for this step. Otherwise clients could reach both clusters. */
-const STOPPED_STEP = 'cluster/stopped';
-
 function planSetAside(board: DraftBoard, contexts: readonly NodeContext[], { keptAs, savedOn, unknownPods }: ReplacedCluster): void {
-  if (savedOn !== undefined)
-    board.addMeans({
-      id: SAVE_STEP,
-      title: `save etcd in ${SNAPSHOT_DIR}`,
-      on: { lane: laneId(savedOn) },
-      actions: [means({ kind: 'etcd-saved', node: savedOn, name: keptAs })],
-    });
+  const saving = (node: string): Draft => ({
+    id: 'cluster/save-etcd',
+    title: `save etcd in ${SNAPSHOT_DIR}`,
+    on: { lane: laneId(node) },
+    actions: [means({ kind: 'etcd-saved', node, name: keptAs })],
+  });
+  const saved = savedOn === undefined ? undefined : board.addMeans(saving(savedOn));
   const used = contexts.filter((context) => hostTraces(board.reading(laneOfNode(context))) === 'some');
-  for (const context of used) {
+  const steps = used.map((context) => {
     const { name, role } = context.node;
-    board.add({
-      id: setAsideStep(name),
+    const step = board.add({
+      id: `${name}/set-aside`,
       title: 'stop the old cluster here, and keep its data',
       on: { lane: laneOfNode(context) },
-      needs: after(SAVE_STEP),
+      needs: after(saved),
       actions: [
         means({ kind: 'node-set-aside', node: name, role, directory: `${KEPT_DIR}/${keptAs}`, unknownPods: unknownPods[name] ?? [] }),
         goal({ kind: 'kubeadm-reset', node: name, endsCluster: false }),
       ],
     });
     if (role === 'control-plane') board.foretell(laneOfNode(context), (host) => ({ ...host, files: { ...host.files, [RESTORE_MARK]: MARK } }));
-  }
+    return step;
+  });
   const [first] = used;
   if (first === undefined) return;
-  board.addMeans({
-    id: STOPPED_STEP,
-    title: 'wait until the old cluster has stopped everywhere',
-    on: { lane: laneOfNode(first) },
-    needs: after(...used.map(({ node }) => setAsideStep(node.name))),
-    actions: [],
-  });
-  board.hold(after(STOPPED_STEP));
+  const title = 'wait until the old cluster has stopped everywhere';
+  // Everything else waits for this step. Otherwise clients could reach both clusters.
+  board.hold(after(board.addMeans({ id: 'cluster/stopped', title, on: { lane: laneOfNode(first) }, needs: after(...steps), actions: [] })));
 }
 
 const MARK: FileFact = { type: 'file', sha256: sha256(SET_ASIDE), sizeBytes: SET_ASIDE.length, mode: '644', owner: 'root:root', text: SET_ASIDE };
-
-const setAsideStep = (node: string): string => `${node}/set-aside`;

@@ -3,10 +3,12 @@ import { platformKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
 import type { DraftBoard } from '../draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
 import { laneOfNode } from '../scene.ts';
-import { CONTROL_PLANES, after, means } from '../step-types.ts';
+import { CONTROL_PLANES, means } from '../step-types.ts';
 
 /** Whether the cluster signs the serving certificate of the kubelet. Other kubelets sign their own. */
 const hasServingKey = platformKey('the kubelet has a serving certificate of the cluster', ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE] !== undefined);
@@ -15,11 +17,11 @@ export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean =
 
 interface KubeletWish {
   readonly kubelets: readonly NodeContext[];
-  readonly before: readonly string[];
+  readonly before: readonly StepHandle[];
 }
 
 /** Drafts new certificates for kubelets. Their keys never leave them, and any control plane signs, because all have the new CA by then. Returns the last step of each. */
-export function planKubeletCertificates(board: DraftBoard, { kubelets, before }: KubeletWish): readonly string[] {
+export function planKubeletCertificates(board: DraftBoard, { kubelets, before }: KubeletWish): readonly StepHandle[] {
   return kubelets.map((context) => {
     const { name, address } = context.node;
     const lane = laneOfNode(context);
@@ -31,16 +33,15 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
     });
     const [publicKey, client] = [slot('key', 'public key'), slot('certificate', 'client certificate')];
     const serving = servesWithCa(board, context) ? slot('serving', 'serving certificate') : undefined;
-    const [key, signature, id] = [`${name}/kubelet-key`, `${name}/kubelet-signature`, `${name}/kubelet-certificate`];
-    board.addMeans({
-      id: key,
+    const key = board.addMeans({
+      id: `${name}/kubelet-key`,
       title: 'make a new key for the kubelet',
       on: { lane },
       needs: after(...before),
       actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
     });
-    board.addMeans({
-      id: signature,
+    const signature = board.addMeans({
+      id: `${name}/kubelet-signature`,
       title: `sign the certificates of ${name}'s kubelet`,
       on: { anyOf: CONTROL_PLANES },
       needs: after(key),
@@ -50,13 +51,12 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
       ],
     });
     const certificates = { client, ...(serving !== undefined && { serving }) };
-    board.addMeans({
-      id,
+    return board.addMeans({
+      id: `${name}/kubelet-certificate`,
       title: 'start the kubelet with new certificates',
       on: { lane },
       needs: after(signature),
       actions: [means({ kind: 'kubelet-cas', node: name, state: 'issued', certificates, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA } })],
     });
-    return id;
   });
 }

@@ -8,13 +8,16 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import type { Planned, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
-import { laneOfNode } from '../scene.ts';
+import { laneOfNode, servingNodes } from '../scene.ts';
 import { componentsToRestart, renewalProofs } from '../settings/plan-certificate-renewal.ts';
-import { gatesOf, servingProof } from '../settings/plan-components.ts';
-import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, after, means } from '../step-types.ts';
+import { servingProof } from '../settings/plan-components.ts';
+import type { DeployPlan, Draft } from '../step-types.ts';
+import { CONTROL_PLANES, means } from '../step-types.ts';
 import { caStandings } from './ca-standing.ts';
 import type { CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates } from './kubelet-cas.ts';
@@ -49,7 +52,6 @@ const ROUNDS: Readonly<Record<Round, { readonly id: string; readonly title: stri
   new: { id: 'forget-old-ca', title: 'trust only the new CAs' },
 };
 
-const NEW_CA_STEP = 'cluster/new-ca';
 const LAST_STATE = 'new';
 
 /**
@@ -75,57 +77,49 @@ interface RotationScene {
 }
 
 const isControlPlane = ({ context }: CaStanding): boolean => context.node.role === 'control-plane';
-const nameOf = ({ context }: Pick<CaStanding, 'context'>): string => context.node.name;
 const needs = (states: readonly TrustState[], again: TrustState) => (each: CaStanding) => states.includes(each.state) || (each.state === again && each.isRestarting);
 /** Whether this round or a later one has changed anything. */
 const isPast = ({ standings }: RotationScene, states: readonly TrustState[]): boolean => standings.some(({ state }) => states.includes(state));
 
 /** First round. Programs that read the CA only once restart at its end, because the next round shows them certificates of the new CA. */
-function planTrust(scene: RotationScene): readonly string[] {
+function planTrust(scene: RotationScene): readonly StepHandle[] {
   const { board, standings, apiClients } = scene;
   const late = standings.filter(needs(['old'], 'both'));
   if (late.length === 0 && (isPast(scene, ['issued', 'new']) || standings.some(({ isKubeletIssued }) => isKubeletIssued) || standings.every(({ hasLogin }) => hasLogin))) return [];
   const before = late.length === 0 ? [] : planNewCas(scene);
   const trusting = planRound(scene, { round: 'both', nodes: late, before });
   const published = planPublished(scene, 'cluster/new-ca-published', { isLast: false, before: trusting });
-  const updated = standings.map(({ context }) => {
-    const id = `${context.node.name}/pods-trust-new-ca`;
+  const updated = standings.map(({ context }) =>
     board.addMeans({
-      id,
+      id: `${context.node.name}/pods-trust-new-ca`,
       title: 'wait until pods have the new CA',
       on: { lane: laneOfNode(context) },
       needs: after(published),
       actions: [means({ kind: 'pod-cas', node: context.node.name })],
-    });
-    return id;
-  });
-  const restarted = 'cluster/api-clients';
-  if (apiClients.length > 0)
-    board.addMeans({
-      id: restarted,
-      title: 'restart programs that read the CA only once',
-      on: { anyOf: CONTROL_PLANES },
-      needs: after(published),
-      actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: oldCaOf(scene) })],
-    });
-  const proven = casProof(board, standings, { state: 'both', before: [...updated, ...(apiClients.length > 0 ? [restarted] : [])] });
-  return planLogins(scene, proven);
+    }),
+  );
+  const restart: Draft = {
+    id: 'cluster/api-clients',
+    title: 'restart programs that read the CA only once',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(published),
+    actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: oldCaOf(scene) })],
+  };
+  const restarted = apiClients.length > 0 ? [board.addMeans(restart)] : [];
+  return planLogins(scene, casProof(board, standings, { state: 'both', before: [...updated, ...restarted] }));
 }
 
 /** The last steps of the first round. They show that it has ended. */
-function planLogins({ board, standings }: RotationScene, before: string): readonly string[] {
-  return standings.filter(isControlPlane).map(({ context }) => {
-    const { name } = context.node;
-    const id = `${name}/admin-login`;
+function planLogins({ board, standings }: RotationScene, before: StepHandle): readonly StepHandle[] {
+  return standings.filter(isControlPlane).map(({ context }) =>
     board.addMeans({
-      id,
+      id: `${context.node.name}/admin-login`,
       title: 'issue admin.conf with the new CA',
       on: { lane: laneOfNode(context) },
       needs: after(before),
-      actions: [means({ kind: 'admin-login', node: name })],
-    });
-    return id;
-  });
+      actions: [means({ kind: 'admin-login', node: context.node.name })],
+    }),
+  );
 }
 
 /** The same in every run until the CAs are replaced. */
@@ -136,52 +130,36 @@ const slotOf = (file: string): Slot<'text'> => ({ slot: slotId(`new-ca/${file}`)
 const NEW_FILES = CA_FILES.flatMap((name) => [`${name}.crt`, `${name}.key`]);
 
 /** The new CAs are stored on one control plane first. If a run dies before it has sent them to others, the next one finds them there. */
-function planNewCas({ board, standings }: RotationScene): readonly string[] {
+function planNewCas({ board, standings }: RotationScene): readonly StepHandle[] {
   const controlPlanes = standings.filter(isControlPlane);
   const holder = controlPlanes.find(({ hasNew }) => hasNew) ?? controlPlanes[0];
   if (holder === undefined) return [];
-  board.addMeans({
-    id: NEW_CA_STEP,
+  const step = board.addMeans({
+    id: 'cluster/new-ca',
     title: holder.hasNew ? 'read the new CAs' : 'make new CAs',
     on: { lane: laneOfNode(holder.context) },
     actions: [means({ kind: 'new-cas' }), means({ kind: 'read-files', title: 'the new CAs', files: NEW_FILES.map((file) => ({ path: newCaFile(file), slot: slotOf(file) })) })],
   });
-  return [NEW_CA_STEP];
+  return [step];
 }
 
 interface RoundWish {
   readonly round: Round;
   readonly nodes: readonly CaStanding[];
-  readonly before: readonly string[];
+  readonly before: readonly StepHandle[];
 }
 
 /** Drafts a round: control planes one after another while the others serve, then all workers. Returns the steps that the rest must wait for. */
-function planRound({ board, standings }: RotationScene, { round, nodes, before }: RoundWish): readonly string[] {
+function planRound({ board, standings }: RotationScene, { round, nodes, before }: RoundWish): readonly StepHandle[] {
   const { id, title } = ROUNDS[round];
   const controlPlanes = standings.filter(isControlPlane).map(({ context }) => context);
-  let last = before;
-  for (const { context } of nodes.filter(isControlPlane)) {
-    const step = `${context.node.name}/${id}`;
-    board.addMeans({
-      id: step,
-      title,
-      on: { lane: laneOfNode(context) },
-      needs: after(...last),
-      gates: gatesOf(context, controlPlanes),
-      actions: controlPlaneActions(board, context, round),
-    });
-    last = [step];
-  }
+  const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanes) });
+  const draftOn = (context: NodeContext, actions: Draft['actions']): Draft => ({ id: `${context.node.name}/${id}`, title, on: { lane: laneOfNode(context) }, actions });
+  for (const { context } of nodes.filter(isControlPlane)) turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
   const workers = round === 'issued' ? [] : nodes.filter((each) => !isControlPlane(each));
-  for (const { context } of workers)
-    board.addMeans({
-      id: `${context.node.name}/${id}`,
-      title,
-      on: { lane: laneOfNode(context) },
-      needs: after(...last),
-      actions: [kubeletAction(context, round, round === 'both' ? slotOf('ca.crt') : undefined)],
-    });
-  return [...last, ...workers.map((each) => `${nameOf(each)}/${id}`)];
+  const given = round === 'both' ? slotOf('ca.crt') : undefined;
+  turns.inBatches(workers, workers.length, ({ context }, own) => own.addMeans(draftOn(context, [kubeletAction(context, round, given)])));
+  return turns.needs().map(({ step }) => step);
 }
 
 function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Round): readonly Planned<Action>[] {
@@ -197,7 +175,7 @@ function kubeletAction({ node }: NodeContext, state: Round, given?: Slot<'text'>
 }
 
 /** Second round. Kubelets come after all control planes, so that any control plane can sign for them. */
-function planIssue(scene: RotationScene, before: readonly string[]): readonly string[] {
+function planIssue(scene: RotationScene, before: readonly StepHandle[]): readonly StepHandle[] {
   const { board, standings } = scene;
   const controlPlanes = standings.filter((each) => isControlPlane(each) && needs(['old', 'both'], 'issued')(each));
   const kubelets = standings.filter(({ isKubeletIssued, state }) => !isKubeletIssued && state !== LAST_STATE);
@@ -208,7 +186,7 @@ function planIssue(scene: RotationScene, before: readonly string[]): readonly st
 }
 
 /** Third round. */
-function planEnd(scene: RotationScene, before: readonly string[]): void {
+function planEnd(scene: RotationScene, before: readonly StepHandle[]): void {
   const { board, standings } = scene;
   const late = standings.filter(needs(['old', 'both', 'issued'], LAST_STATE));
   const forgotten = planRound(scene, { round: LAST_STATE, nodes: late, before });
@@ -226,13 +204,12 @@ function planEnd(scene: RotationScene, before: readonly string[]): void {
   }
 }
 
-function planPublished({ board }: RotationScene, id: string, { isLast, before }: { readonly isLast: boolean; readonly before: readonly string[] }): string {
-  board.addMeans({
+function planPublished({ board }: RotationScene, id: string, { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] }): StepHandle {
+  return board.addMeans({
     id,
     title: isLast ? 'remove the old CAs from the cluster' : 'publish the new CA in the cluster',
     on: { anyOf: CONTROL_PLANES },
     needs: after(...before),
     actions: [means({ kind: 'published-cas', isLast })],
   });
-  return id;
 }

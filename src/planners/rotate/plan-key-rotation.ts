@@ -6,9 +6,11 @@ import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { laneId, slotId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { after } from '../board/step-handle.ts';
+import type { StepHandle } from '../board/step-handle.ts';
 import { DraftBoard } from '../draft-board.ts';
 import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, after, goal, means } from '../step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../step-types.ts';
 import type { Rotatable, RotationObstacle } from './rotation-obstacle.ts';
 import { whatCanRotate } from './rotation-obstacle.ts';
 
@@ -25,8 +27,6 @@ export const rotationProbes: readonly ProbeRequest[] = [...joinProbes, { probe: 
 
 /** API servers read the file again once a minute. One that has just started needs some seconds more. */
 const IN_USE_DEADLINE_MS = 180_000;
-const KEY_STEP = 'cluster/new-key';
-const SECRETS_STEP = 'cluster/secrets';
 
 /**
  * Plans a new key for the encryption of Secrets, or finishes what an earlier run started. Every round changes all control planes. It starts only when each API server uses the
@@ -55,25 +55,24 @@ function draftRounds(board: DraftBoard, { held, rotation }: Rotatable): void {
   for (const keys of rounds) {
     const { id, title } = wordsOf(keys, rotation);
     const isFirst = keys.length > 1 && keys[0] !== next;
-    if (isFirst) planNewKey(board, { slot, next, holder: held.find((other) => other.keys.includes(next))?.name }, before);
+    const key = isFirst ? planNewKey(board, { slot, next, holder: held.find((other) => other.keys.includes(next))?.name }, before) : undefined;
     if (keys.length === 1) before = planSecrets(board, next, before);
-    for (const name of names) {
-      const action = { kind: 'encryption-keys', path: ENCRYPTION_CONFIG, keys, ...(isFirst && { given: { name: next, slot } }) } as const;
-      board.add({ id: `${name}/${id}`, title, on: { lane: laneId(name) }, needs: after(before, ...(isFirst ? [KEY_STEP] : [])), actions: [goal(action)] });
-    }
-    before = planProof(board, `cluster/${id}`, { names, keys: [keys], needs: names.map((name) => `${name}/${id}`) });
+    const action = { kind: 'encryption-keys', path: ENCRYPTION_CONFIG, keys, ...(isFirst && { given: { name: next, slot } }) } as const;
+    const needs = after(before, key);
+    const written = names.map((name) => board.add({ id: `${name}/${id}`, title, on: { lane: laneId(name) }, needs, actions: [goal(action)] }));
+    before = planProof(board, `cluster/${id}`, { names, keys: [keys], needs: written });
   }
 }
 
 interface Proof {
   readonly names: readonly string[];
   readonly keys: readonly HeldKeys[];
-  readonly needs: readonly string[];
+  readonly needs: readonly StepHandle[];
 }
 
 /** Drafts a proof. Later steps wait for it until every API server uses these keys. */
-function planProof(board: DraftBoard, id: string, { names, keys, needs }: Proof): string {
-  board.addMeans({
+function planProof(board: DraftBoard, id: string, { names, keys, needs }: Proof): StepHandle {
+  return board.addMeans({
     id,
     title: 'wait until every API server uses the new keys',
     on: { anyOf: CONTROL_PLANES },
@@ -81,7 +80,6 @@ function planProof(board: DraftBoard, id: string, { names, keys, needs }: Proof)
     gates: [{ gate: 'encryption-in-use', nodes: names, keys, deadlineMs: IN_USE_DEADLINE_MS }],
     actions: [],
   });
-  return id;
 }
 
 interface NewKey {
@@ -91,9 +89,9 @@ interface NewKey {
   readonly holder: string | undefined;
 }
 
-function planNewKey(board: DraftBoard, { slot, next, holder }: NewKey, before: string): void {
-  board.addMeans({
-    id: KEY_STEP,
+function planNewKey(board: DraftBoard, { slot, next, holder }: NewKey, before: StepHandle): StepHandle {
+  return board.addMeans({
+    id: 'cluster/new-key',
     title: holder === undefined ? 'make a new key' : 'read the new key',
     on: holder === undefined ? { anyOf: CONTROL_PLANES } : { lane: laneId(holder) },
     needs: after(before),
@@ -101,13 +99,12 @@ function planNewKey(board: DraftBoard, { slot, next, holder }: NewKey, before: s
   });
 }
 
-function planSecrets(board: DraftBoard, next: string, before: string): string {
-  board.addMeans({
-    id: SECRETS_STEP,
+function planSecrets(board: DraftBoard, next: string, before: StepHandle): StepHandle {
+  return board.addMeans({
+    id: 'cluster/secrets',
     title: 'encrypt all Secrets with the new key',
     on: { anyOf: CONTROL_PLANES },
     needs: after(before),
     actions: [means({ kind: 'secrets-encrypted', key: next })],
   });
-  return SECRETS_STEP;
 }

@@ -5,16 +5,18 @@ import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, keyIdsOf, saKeyProbes } from '../../fact
 import type { SaKeyState } from '../../facts/sa-keys.ts';
 import type { ComponentHealth } from '../../actions/kinds/component-health.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
+import { laneOfNode, servingNodes, apiServerOf } from '../scene.ts';
 import { componentsToRestart } from '../settings/plan-certificate-renewal.ts';
-import { gatesOf, podsProof, servingProof } from '../settings/plan-components.ts';
+import { podsProof, servingProof } from '../settings/plan-components.ts';
 import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, after, means } from '../step-types.ts';
+import { CONTROL_PLANES, means } from '../step-types.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
 import { saKeyStandings } from './sa-key-standing.ts';
 import type { SaKeyStanding } from './sa-key-standing.ts';
@@ -97,26 +99,25 @@ const lateFor = ({ standings }: KeyScene, round: SaKeyGoal): readonly SaKeyStand
   standings.filter((each) => isAt(...EARLIER[round])(each) || (each.state === round && each.isRestarting));
 
 /** The new key is stored on one control plane first. If a run dies before it has sent it to others, the next one finds it there. */
-function planNewKey(scene: KeyScene): readonly string[] {
+function planNewKey(scene: KeyScene): readonly StepHandle[] {
   const { board, standings, until } = scene;
   const holder = standings.find(({ hasNew }) => hasNew) ?? standings[0];
   if (holder === undefined || lateFor(scene, until).length === 0) return [];
-  const id = 'cluster/new-sa-key';
   const files = [
     { path: NEW_SA_KEY, slot: NEXT.key },
     { path: NEW_SA_PUBLIC_KEY, slot: NEXT.publicKey },
   ];
-  board.addMeans({
-    id,
+  const step = board.addMeans({
+    id: 'cluster/new-sa-key',
     title: holder.hasNew ? 'read the new key' : 'make a new key',
     on: { lane: laneOfNode(holder.context) },
     actions: [means({ kind: 'new-sa-key' }), means({ kind: 'read-files', title: 'the new key', files })],
   });
-  return [id];
+  return [step];
 }
 
 /** Changes the control planes that are late, and checks all of them. Returns the steps that the next round needs. */
-function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly string[]): readonly string[] {
+function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly StepHandle[]): readonly StepHandle[] {
   const { board, standings, until } = scene;
   const late = lateFor(scene, round);
   // An earlier run may have died right before the check. If it has started the next round, it had checked this one.
@@ -124,106 +125,75 @@ function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly string[])
   const isDone = isPast || (until === round && standings.every(({ hasOldControllers }) => !hasOldControllers));
   if (late.length === 0 && isDone && round !== 'new') return before;
   const { id, title, proof, check } = ROUNDS[round];
-  let last = before;
+  const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanesOf(scene)) });
   for (const { context, old } of late) {
-    const step = `${context.node.name}/${id}`;
     const texts = { both: [...old, NEXT.publicKey], signing: [NEXT.publicKey, ...old], new: [NEXT.publicKey] }[round];
     const health = healthIn(scene, context, 'kube-apiserver');
-    board.addMeans({
-      id: step,
+    turns.addMeans({
+      id: `${context.node.name}/${id}`,
       title,
       on: { lane: laneOfNode(context) },
-      needs: after(...last),
-      gates: gatesOf(context, controlPlanesOf(scene)),
       actions: [
         means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }),
         servingProof(context),
         ...podsProof(board, context, { goesOn: true }),
       ],
     });
-    last = [step];
   }
-  board.addMeans({
+  turns.addMeans({
     id: proof,
     title: check,
     on: { anyOf: CONTROL_PLANES },
-    needs: after(...last),
     // A control plane that joined after an interruption has the new key only in `sa.pub`, and there it comes first only in the later rounds.
-    actions: [means({ kind: 'sa-keys-proven', state: round, apiServers: controlPlanesOf(scene).map(urlOf), ...(round === 'both' && { next: NEXT.publicKey }) })],
+    actions: [means({ kind: 'sa-keys-proven', state: round, apiServers: controlPlanesOf(scene).map(apiServerOf), ...(round === 'both' && { next: NEXT.publicKey }) })],
   });
-  return [proof];
+  return turns.last();
 }
 
 const controlPlanesOf = ({ standings }: KeyScene): readonly NodeContext[] => standings.map(({ context }) => context);
-const urlOf = ({ node }: NodeContext): string => `https://${node.address.openFor(node.name)}:${API_SERVER_PORT}`;
 
 function healthIn({ board }: KeyScene, context: NodeContext, program: 'kube-apiserver' | 'kube-controller-manager'): ComponentHealth {
   const found = componentsToRestart(board, context).find(({ name }) => name === program);
-  return found?.health ?? { server: urlOf(context), path: '/readyz' };
+  return found?.health ?? { server: apiServerOf(context), path: '/readyz' };
 }
 
 /**
  * Controller managers come after all API servers. They ask any of them for tokens, and would keep old ones. That is also true for one that joined after an interruption, so all
  * restart.
  */
-function planControllers(scene: KeyScene, before: readonly string[]): readonly string[] {
+function planControllers(scene: KeyScene, before: readonly StepHandle[]): readonly StepHandle[] {
   const { board, standings } = scene;
   if (lateFor(scene, 'signing').length === 0 && standings.every(({ hasOldControllers }) => !hasOldControllers)) return before;
-  let last = before;
+  const turns = new Turns(board, { needs: after(...before) });
   for (const { context } of standings) {
     const { name } = context.node;
-    const id = `${name}/controllers`;
-    board.addMeans({
-      id,
+    turns.addMeans({
+      id: `${name}/controllers`,
       title: 'restart the controller manager with the new key',
       on: { lane: laneOfNode(context) },
-      needs: after(...last),
       actions: [means({ kind: 'controllers-restarted', node: name, health: healthIn(scene, context, 'kube-controller-manager') })],
     });
-    last = [id];
   }
-  return last;
+  return turns.last();
 }
 
 /** Replaces all old tokens that the cluster knows. The kubelets come last: they also hand out the new tokens of Secrets. */
-function planTokens({ board, standings, nodes, apiClients }: KeyScene, before: readonly string[]): readonly string[] {
+function planTokens({ board, standings, nodes, apiClients }: KeyScene, before: readonly StepHandle[]): readonly StepHandle[] {
   if (standings.some(isAt('new'))) return before;
   const oldKeys = keyIdsOf([...new Set(standings.flatMap(({ old }) => old))]);
-  const secrets = 'cluster/secret-tokens';
-  board.addMeans({
-    id: secrets,
-    title: 'replace the tokens in Secrets',
-    on: { anyOf: CONTROL_PLANES },
-    needs: after(...before),
-    actions: [means({ kind: 'secret-tokens', oldKeys })],
-  });
-  const renewed = nodes.map((context) => {
+  const on = { anyOf: CONTROL_PLANES } as const;
+  const turns = new Turns(board, { needs: after(...before) });
+  turns.addMeans({ id: 'cluster/secret-tokens', title: 'replace the tokens in Secrets', on, actions: [means({ kind: 'secret-tokens', oldKeys })] });
+  turns.inBatches(nodes, nodes.length, (context, own) => {
     const { name } = context.node;
-    const id = `${name}/pod-tokens`;
-    board.addMeans({ id, title: 'give pods new tokens', on: { lane: laneOfNode(context) }, needs: after(secrets), actions: [means({ kind: 'pod-tokens', node: name, oldKeys })] });
-    return id;
+    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { lane: laneOfNode(context) }, actions: [means({ kind: 'pod-tokens', node: name, oldKeys })] });
   });
-  const restarted = 'cluster/api-clients';
-  if (apiClients.length > 0)
-    board.addMeans({
-      id: restarted,
-      title: 'restart programs that read their token only once',
-      on: { anyOf: CONTROL_PLANES },
-      needs: after(...renewed),
-      actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: `key after ${oldKeys.join(' ')}` })],
-    });
-  const read = 'cluster/tokens-read';
-  board.addMeans({
-    id: read,
-    title: 'wait until programs have read their new tokens',
-    on: { anyOf: CONTROL_PLANES },
-    needs: after(...(apiClients.length > 0 ? [restarted] : renewed)),
-    actions: [means({ kind: 'tokens-read' })],
-  });
-  return [read];
+  const restart = means({ kind: 'api-clients-restarted', workloads: apiClients, digest: `key after ${oldKeys.join(' ')}` });
+  if (apiClients.length > 0) turns.addMeans({ id: 'cluster/api-clients', title: 'restart programs that read their token only once', on, actions: [restart] });
+  return [turns.addMeans({ id: 'cluster/tokens-read', title: 'wait until programs have read their new tokens', on, actions: [means({ kind: 'tokens-read' })] })];
 }
 
-function planEnd(scene: KeyScene, before: readonly string[]): void {
+function planEnd(scene: KeyScene, before: readonly StepHandle[]): void {
   const proven = planRound(scene, 'new', before);
   for (const { context } of scene.standings) {
     const { name } = context.node;

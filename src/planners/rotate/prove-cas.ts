@@ -1,7 +1,9 @@
 import type { TrustState } from '../../facts/ca-rotation.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
 import type { DraftBoard } from '../draft-board.ts';
-import { CONTROL_PLANES, after, means } from '../step-types.ts';
+import { CONTROL_PLANES, means } from '../step-types.ts';
 import type { CaStanding } from './ca-standing.ts';
 import { servesWithCa } from './kubelet-cas.ts';
 
@@ -18,8 +20,8 @@ const STEPS = {
 export function casProof(
   board: DraftBoard,
   standings: readonly CaStanding[],
-  { state, before }: { readonly state: Exclude<TrustState, 'old'>; readonly before: readonly string[] },
-): string {
+  { state, before }: { readonly state: Exclude<TrustState, 'old'>; readonly before: readonly StepHandle[] },
+): StepHandle {
   const { id, title } = STEPS[state];
   const nodes = standings.map(({ context }) => ({ context, name: context.node.name, address: context.node.address.openFor(context.node.name) }));
   const apiServers = nodes.filter(({ context }) => context.node.role === 'control-plane').map(({ address }) => ({ url: `https://${address}:${API_SERVER_PORT}` }));
@@ -28,12 +30,11 @@ export function casProof(
     url: `https://${address}:${KUBELET_PORT}`,
     ...(!servesWithCa(board, context) && { isSelfSigned: true as const }),
   }));
-  board.addMeans({
+  return board.addMeans({
     id,
     title,
     on: { anyOf: CONTROL_PLANES },
     needs: after(...before),
     actions: [means({ kind: 'nodes-ready', nodes: nodes.map(({ name }) => name), deadlineSeconds: READY_SECONDS }), means({ kind: 'cas-proven', state, apiServers, kubelets })],
   });
-  return id;
 }

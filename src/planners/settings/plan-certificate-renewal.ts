@@ -7,13 +7,14 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { Need, Planned } from '../../plan/plan.ts';
+import type { Planned } from '../../plan/plan.ts';
+import type { Turns } from '../board/turns.ts';
 import { expectedMembers, judgeRestart } from '../check-quorum.ts';
 import type { DraftBoard } from '../draft-board.ts';
 import type { Scene } from '../scene.ts';
-import { joinStateOf, laneOfNode } from '../scene.ts';
-import { after, goal, means } from '../step-types.ts';
-import { gatesOf, healthOf, podsProof, servingProof } from './plan-components.ts';
+import { laneOfNode, joinedControlPlanes } from '../scene.ts';
+import { goal, means } from '../step-types.ts';
+import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
 
 /** etcd first: the API server needs it. */
@@ -21,14 +22,12 @@ const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controlle
 
 export const RENEWAL_TITLE = 'renew the certificates of the control plane';
 
-/** Drafts new certificates for control planes whose certificates expire soon, one control plane after another while the others serve. Returns the planned steps. */
-export function planCertificateRenewal(scene: Scene, contexts: readonly NodeContext[], before: readonly Need[]): readonly string[] {
+/** Drafts new certificates for control planes whose certificates expire soon, one control plane after another while the others serve. */
+export function planCertificateRenewal(scene: Scene, contexts: readonly NodeContext[], turns: Turns): void {
   const { board, wide } = scene;
   const days = wide.renewalDays;
-  const running = contexts.filter((context) => context.node.role === 'control-plane' && joinStateOf(scene, context) === 'joined');
   board.look(...expiryProbes, ...kubeletExpiryProbes);
-  const planned: string[] = [];
-  for (const context of running) {
+  for (const context of joinedControlPlanes(scene, contexts)) {
     const lane = laneOfNode(context);
     const isBegun = board.read(lane, renewalMarkKey)?.type === 'file';
     if (!isBegun && (board.read(lane, firstExpiryKey(days)) ?? '') === '') continue;
@@ -38,22 +37,13 @@ export function planCertificateRenewal(scene: Scene, contexts: readonly NodeCont
       continue;
     }
     // Nobody has asked for the renewal, so it must not block the rest of the plan.
-    const verdict = judgeRestart(expectedMembers(board, contexts), context.node.name);
+    const verdict = judgeRestart(expectedMembers(scene, contexts), context.node.name);
     if (!verdict.isPermitted) {
       board.refuse(id, lane, verdict.why);
       continue;
     }
-    const isPlanned = board.add({
-      id,
-      title: RENEWAL_TITLE,
-      on: { lane },
-      needs: [...before, ...after(...planned.slice(-1))],
-      gates: gatesOf(context, running),
-      actions: renewalActions(board, context, { days }),
-    });
-    if (isPlanned) planned.push(id);
+    turns.add({ id, title: RENEWAL_TITLE, on: { lane }, actions: renewalActions(board, context, { days }) });
   }
-  return planned;
 }
 
 interface RenewalWish {

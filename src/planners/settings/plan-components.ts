@@ -3,119 +3,81 @@ import { serverAt } from '../../facts/audit/addresses.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { parseReported } from '../../model/reported.ts';
-import type { Need, Planned } from '../../plan/plan.ts';
+import type { Planned } from '../../plan/plan.ts';
+import type { StepsByNode, SomeStep } from '../board/step-handle.ts';
+import { byNode, isPlanned } from '../board/step-handle.ts';
+import type { Turns } from '../board/turns.ts';
 import { volumesOfApiServer } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../draft-board.ts';
 import { probeHost } from '../files/patches.ts';
-import { planProof } from '../join.ts';
+import { identityProof } from '../join.ts';
 import type { Scene } from '../scene.ts';
-import { joinStateOf, laneOfNode, peerURLOf } from '../scene.ts';
-import { after, goal, means } from '../step-types.ts';
-import type { Gate } from '../step-types.ts';
+import { joinStateOf, laneOfNode, isControlPlane, apiServerOf } from '../scene.ts';
+import { goal, means } from '../step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
 
-const GATE_DEADLINE_MS = 120_000;
-
-/** Only a restart of etcd concerns the quorum. It also ends the API server next to it for a moment. Schedulers and controller managers elect another leader. */
-const GATES: Readonly<Record<ControlPlaneComponent, readonly Gate['gate'][]>> = {
-  etcd: ['etcd-spared', 'api-served-without'],
-  apiServer: ['api-served-without'],
-  controllerManager: [],
-  scheduler: [],
-};
-
-const urlOf = ({ node }: NodeContext): string => `https://${node.address.openFor(node.name)}:${API_SERVER_PORT}`;
-
 /**
- * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next, and none follows one that failed. Only a component with
- * other flags restarts. Returns the planned steps in order.
+ * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next. Only a component with other flags restarts. Returns the
+ * proofs.
  */
-export function planComponents(scene: Scene, contexts: readonly NodeContext[], before: readonly Need[]): readonly string[] {
-  const controlPlanes = contexts.filter(({ node }) => node.role === 'control-plane');
-  const living = controlPlanes.filter((context) => joinStateOf(scene, context) === 'joined');
+export function planComponents(scene: Scene, contexts: readonly NodeContext[], turns: Turns): StepsByNode {
   scene.board.look(...controlPlaneComponents.map((component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const));
-  const planned: string[] = [];
-  for (const context of controlPlanes) {
-    const turn = (): readonly Need[] => [...before, ...after(...planned.slice(-1))];
-    const steps = planServingCertificate(scene, context, turn());
-    planned.push(...steps);
-    if (!living.includes(context)) continue;
-    const gates = gatesOf(context, living);
-    const earlier = living.slice(0, living.indexOf(context)).filter(({ node }) => !planned.includes(`${node.name}/${CONTROL_PLANE_PROGRAMS.apiServer}`));
-    const restarted = controlPlaneComponents.flatMap((component) => {
-      const step = planComponent(scene, context, { component, earlier, needs: turn(), gates: gates.filter(({ gate }) => GATES[component].includes(gate)) });
-      planned.push(...step);
-      return step;
-    });
-    if (restarted.length === 0) continue;
-    planProof(scene, context, restarted);
-    planned.push(`${context.node.name}/prove`);
-  }
-  return planned;
-}
-
-/** While one control plane changes, the others serve and keep the quorum. A single control plane has no others, so it needs no gates. */
-export function gatesOf({ node }: NodeContext, living: readonly NodeContext[]): readonly Gate[] {
-  const others = living.flatMap((other) => {
-    const server = parseReported('server', urlOf(other));
-    return other.node.name === node.name || server === undefined ? [] : [{ node: other.node.name, server }];
+  // A run that failed may have restarted the API servers of these.
+  const earlier: NodeContext[] = [];
+  return byNode(contexts.filter(isControlPlane), (context) => {
+    planServingCertificate(scene, context, turns);
+    if (joinStateOf(scene, context) !== 'joined') return undefined;
+    const restarted = controlPlaneComponents.filter((component) => isPlanned(planComponent(scene, context, turns, { component, earlier })));
+    if (!restarted.includes('apiServer')) earlier.push(context);
+    return restarted.length === 0 ? undefined : turns.addMeans(identityProof(context));
   });
-  if (others.length === 0) return [];
-  return [
-    { gate: 'etcd-spared', node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), deadlineMs: GATE_DEADLINE_MS },
-    { gate: 'api-served-without', node: node.name, others, deadlineMs: GATE_DEADLINE_MS },
-  ];
 }
 
 interface ComponentTurn {
   readonly component: ControlPlaneComponent;
-  /** Control planes before this one whose API servers do not restart in this run. A run that failed may have restarted them. */
+  /** Control planes before this one whose API servers do not restart in this run. */
   readonly earlier: readonly NodeContext[];
-  readonly needs: readonly Need[];
-  readonly gates: readonly Gate[];
 }
 
-function planComponent(scene: Scene, context: NodeContext, { component, earlier, needs, gates }: ComponentTurn): readonly string[] {
+function planComponent(scene: Scene, context: NodeContext, turns: Turns, { component, earlier }: ComponentTurn): SomeStep {
   const { board, defaults } = scene;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, lane, id] = [manifestPath(program), laneOfNode(context), `${context.node.name}/${program}`];
   const file = board.read(lane, fileKey(path));
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
-  if (file?.type !== 'file' || file.text === undefined || found === undefined) return [];
+  if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
   const text = changedManifest(file.text, { component, command, volumes: volumesOfApiServer(context.wide, defaults) });
-  if (text === undefined) return [];
+  if (text === undefined) return undefined;
   // The texts of a plan are shown and written to the journal.
-  if (holdsCredential(file.text)) {
-    board.refuse(id, lane, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
-    return [];
-  }
+  if (holdsCredential(file.text))
+    return board.refuse(id, lane, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
   const settings: Action = {
-    ...{ kind: 'component-settings', component: program, path, content: board.texts.add(text), was: { sha256: file.sha256, text: file.text } },
-    ...{ command: commandIn(text, program) ?? command, health: healthOf(component, context, command) },
+    kind: 'component-settings',
+    component: program,
+    path,
+    content: board.texts.add(text),
+    was: { sha256: file.sha256, text: file.text },
+    command: commandIn(text, program) ?? command,
+    health: healthOf(component, context, command),
   };
-  const isPlanned = board.add({
+  return turns.add({
     id,
     title: `change the settings of ${program}`,
     on: { lane },
-    needs,
-    gates,
     actions:
       component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), goal(settings), servingProof(context), ...podsProof(board, context)] : [goal(settings)],
   });
-  return isPlanned ? [id] : [];
 }
 
 export function servingProof(context: NodeContext): Planned<Action> {
   const { name, address } = context.node;
-  return means({ kind: 'api-serving', node: name, address: address.openFor(name), server: urlOf(context) });
+  return means({ kind: 'api-serving', node: name, address: address.openFor(name), server: apiServerOf(context) });
 }
 
 /** After the restart of an API server, waits for its node and the pods there. Otherwise, services could lose their pods on two control planes at once. */
@@ -131,7 +93,7 @@ export function podsProof(board: DraftBoard, { node: { name } }: NodeContext, ho
 export function healthOf(component: ControlPlaneComponent, context: NodeContext, command: readonly string[]): { readonly server: string; readonly path: string } {
   switch (component) {
     case 'apiServer':
-      return { server: urlOf(context), path: '/readyz' };
+      return { server: apiServerOf(context), path: '/readyz' };
     case 'controllerManager':
       return { server: serverAt(probeHost(command), 10_257), path: '/healthz' };
     case 'scheduler':

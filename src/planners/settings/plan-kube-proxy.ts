@@ -3,15 +3,14 @@ import { RESTART_DUE_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { constant } from '../../model/scope.ts';
-import type { Need } from '../../plan/plan.ts';
 import { KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
-import { KUBE_PROXY_STEP } from '../addons/plan-kubeadm-addons.ts';
+import type { DraftNeed } from '../board/step-handle.ts';
 import { isFields, readYaml } from '../changes/read-yaml.ts';
 import { kubeProxyConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { restartDigest, restartOfWorkload } from '../repair/restart-workload.ts';
 import type { Scene } from '../scene.ts';
-import { CONTROL_PLANES, after, goal } from '../step-types.ts';
+import { CONTROL_PLANES, goal } from '../step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { documentChange } from './plan-shared-document.ts';
 
@@ -30,7 +29,7 @@ const notReadyKey = clusterKey(
 );
 
 /** Drafts the settings of kube-proxy and the restart of its pods, one after another. */
-export function planKubeProxySettings(scene: Scene, needs: readonly Need[]): void {
+export function planKubeProxySettings(scene: Scene, needs: readonly DraftNeed[]): void {
   const { board, wide } = scene;
   const document = kubeProxyConfiguration(wide, { leaveAlone: leavesConntrackAlone(scene) ? constant(true) : constant(false), why: '' });
   const change = documentChange(scene, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros });
@@ -46,7 +45,7 @@ export function planKubeProxySettings(scene: Scene, needs: readonly Need[]): voi
     id: SETTINGS_STEP,
     title: 'change the settings of kube-proxy',
     on: { anyOf: CONTROL_PLANES },
-    needs: [...needs, ...after(KUBE_PROXY_STEP)],
+    needs,
     actions: [...(change === undefined ? [] : [goal({ ...change, restartDue: { workload: KUBE_PROXY_WORKLOAD, digest } })]), ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest)],
   });
 }

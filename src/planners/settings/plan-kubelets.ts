@@ -3,81 +3,69 @@ import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Need, Planned } from '../../plan/plan.ts';
+import type { Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
+import type { StepsByNode, StepHandle, SomeStep } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
 import { isFields, readYaml } from '../changes/read-yaml.ts';
 import type { Fields } from '../changes/read-yaml.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../files/patches.ts';
-import { prepareStep } from '../prepare.ts';
+import type { Preparation } from '../prepare.ts';
 import { withFields } from '../repair/yaml-edit.ts';
 import type { Scene } from '../scene.ts';
-import { joinStateOf, laneOfNode, traitsOf } from '../scene.ts';
-import { after, goal, means } from '../step-types.ts';
+import { joinStateOf, laneOfNode, traitsOf, isControlPlane } from '../scene.ts';
+import { goal, means } from '../step-types.ts';
+import type { Draft } from '../step-types.ts';
 import { runsOtherKubelet } from '../upgrade/other-versions.ts';
 import { differingFields } from './differing-fields.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { mergePatch } from './merge-patch.ts';
 
-export const kubeletStep = (node: string): string => `${node}/kubelet`;
+const kubeletStep = (node: string): string => `${node}/kubelet`;
 
 /** Minimum number of workers whose kubelets restart in parallel. In large clusters it is a twentieth of them, so that a setting that breaks kubelets stops early. */
 const FEWEST_AT_ONCE = 3;
 const GROUPS = 20;
 const READY_SECONDS = 120;
 
+interface KubeletSteps {
+  readonly byNode: StepsByNode;
+  readonly last: readonly StepHandle[];
+}
+
 /**
- * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then workers in small groups.
- * If a node does not become Ready again, no other follows. Returns the planned steps.
+ * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then workers in small batches.
+ * If a node does not become Ready again, no other batch follows.
  */
-export function planKubelets(scene: Scene, contexts: readonly NodeContext[], before: readonly Need[]): readonly string[] {
+export function planKubelets(scene: Scene, contexts: readonly NodeContext[], prepared: ReadonlyMap<string, Preparation>): KubeletSteps {
   const differing = settingsReader(scene);
-  const add = (context: NodeContext, needs: readonly Need[]): readonly string[] =>
-    planKubelet(scene, context, { needs, settings: differing(context) }) ? [kubeletStep(context.node.name)] : [];
-  const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
-  let planned: readonly string[] = [];
-  for (const context of contexts.filter(isControlPlane)) planned = [...planned, ...add(context, [...before, ...after(...planned.slice(-1))])];
+  const steps = new Map<string, SomeStep>();
+  const plan = (context: NodeContext, turns: Turns): void => {
+    const draft = kubeletDraft(scene, context, differing(context));
+    if (draft !== undefined) steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
+  };
+  const turns = new Turns(scene.board);
   const workers = contexts.filter((context) => !isControlPlane(context));
-  const atOnce = Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS));
-  const last = after(...planned.slice(-1));
-  const steps: string[] = [];
-  for (const context of workers) steps.push(...add(context, [...before, ...last, ...after(...[steps.at(-atOnce) ?? []].flat())]));
-  return [...planned, ...steps];
+  turns.inBatches(contexts.filter(isControlPlane), 1, plan);
+  turns.inBatches(workers, Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS)), plan);
+  return { byNode: steps, last: turns.last() };
 }
 
-interface Turn {
-  readonly needs: readonly Need[];
-  readonly settings: readonly Planned<Action>[];
-}
-
-function planKubelet(scene: Scene, context: NodeContext, { needs, settings }: Turn): boolean {
+function kubeletDraft(scene: Scene, context: NodeContext, settings: readonly Planned<Action>[]): Draft | undefined {
+  const { name } = context.node;
+  const [id, lane] = [kubeletStep(name), laneOfNode(context)];
   const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(scene.wide), onChange: 'restart' };
   scene.board.ask(unit);
-  if (joinStateOf(scene, context) !== 'joined') return false;
-  // An upgrade writes the settings again, and restarts the kubelet in the node's turn.
-  if (runsOtherKubelet(scene, context)) return startStopped(scene, context, { needs, unit });
-  return scene.board.add({
-    id: kubeletStep(context.node.name),
-    title: settings.length === 0 ? 'restart the kubelet' : 'change the settings of the kubelet',
-    on: { lane: laneOfNode(context) },
-    needs: [...after(prepareStep(context.node.name)), ...needs],
-    actions: [...settings, goal(unit)],
-  });
-}
-
-/** kubeadm upgrades only while all control planes are Ready. A kubelet that fails again and again is not stopped: its own upgrade must repair it. */
-function startStopped(scene: Scene, context: NodeContext, { needs, unit }: { readonly needs: readonly Need[]; readonly unit: Action }): boolean {
-  const { name, role } = context.node;
-  const lane = laneOfNode(context);
-  if (role !== 'control-plane' || scene.board.read(lane, unitKey(KUBELET_UNIT))?.active !== 'inactive') return false;
-  return scene.board.add({
-    id: kubeletStep(name),
-    title: 'start the kubelet',
-    on: { lane },
-    needs: [...after(prepareStep(name)), ...needs],
-    actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })],
-  });
+  if (joinStateOf(scene, context) !== 'joined') return undefined;
+  if (!runsOtherKubelet(scene, context))
+    return { id, title: settings.length === 0 ? 'restart the kubelet' : 'change the settings of the kubelet', on: { lane }, actions: [...settings, goal(unit)] };
+  // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while all control planes are Ready. A kubelet that fails again and
+  // again is not stopped: its own upgrade must repair it.
+  if (!isControlPlane(context) || scene.board.read(lane, unitKey(KUBELET_UNIT))?.active !== 'inactive') return undefined;
+  return { id, title: 'start the kubelet', on: { lane }, actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })] };
 }
 
 /** Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the node. Most nodes have the same one, so it is compared once. */

@@ -4,7 +4,7 @@ import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { addressInRange } from '../../model/ranges.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Need } from '../../plan/plan.ts';
+import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText } from '../documents/shared-text.ts';
@@ -18,50 +18,31 @@ const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
  * Drafts a new serving certificate for an API server that lacks names of the file, or has names that were removed from the file. The API server loads it without a restart. Names
  * that were never in the file stay, because somebody may use them.
  */
-export function planServingCertificate(scene: Scene, context: NodeContext, needs: readonly Need[]): readonly string[] {
+export function planServingCertificate(scene: Scene, context: NodeContext, turns: Turns): void {
   const { board, wide } = scene;
   const { node } = context;
   const lane = laneOfNode(context);
   board.look({ probe: 'certificate', path: CERTIFICATE }, { probe: 'file', path: CERTIFICATE, text: false });
-  if (joinStateOf(scene, context) !== 'joined') return [];
+  if (joinStateOf(scene, context) !== 'joined') return;
   const file = board.read(lane, fileKey(CERTIFICATE));
   const now = board.read(lane, certificateKey(CERTIFICATE));
   const missing = wide.certSANs.filter((name) => now?.includes(name) === false);
   const removed = removedNames(scene, context).filter((name) => now?.includes(name) === true);
-  if (file?.type !== 'file' || now === undefined || missing.length + removed.length === 0) return [];
-  const id = `${node.name}/serving-certificate`;
-  const address = node.address.openFor(node.name);
-  const isPlanned = board.add({
-    id,
-    title: titleOf(missing, removed),
-    on: { lane },
-    needs,
-    actions: [
-      goal({
-        ...{
-          kind: 'serving-names',
-          names: missing,
-          ...(removed.length > 0 && { without: removed }),
-          certificate: CERTIFICATE,
-          key: `${PKI_DIR}/apiserver.key`,
-          authority: CLUSTER_CA,
-          authorityKey: `${PKI_DIR}/ca.key`,
-        },
-        ...{
-          was: file.sha256,
-          config: board.texts.add(
-            certificateConfig(
-              scene,
-              context,
-              [...now, ...missing].filter((name) => !removed.includes(name)),
-            ),
-          ),
-          shownAt: `${address}:${API_SERVER_PORT}`,
-        },
-      }),
-    ],
+  if (file?.type !== 'file' || now === undefined || missing.length + removed.length === 0) return;
+  const names = [...now, ...missing].filter((name) => !removed.includes(name));
+  const action = goal({
+    kind: 'serving-names',
+    names: missing,
+    ...(removed.length > 0 && { without: removed }),
+    certificate: CERTIFICATE,
+    key: `${PKI_DIR}/apiserver.key`,
+    authority: CLUSTER_CA,
+    authorityKey: `${PKI_DIR}/ca.key`,
+    was: file.sha256,
+    config: board.texts.add(certificateConfig(scene, context, names)),
+    shownAt: `${node.address.openFor(node.name)}:${API_SERVER_PORT}`,
   });
-  return isPlanned ? [id] : [];
+  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { lane }, actions: [action] });
 }
 
 function titleOf(missing: readonly string[], removed: readonly string[]): string {

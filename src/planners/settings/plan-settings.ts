@@ -1,69 +1,74 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Need } from '../../plan/plan.ts';
 import { KUBEADM, KUBELET } from '../../rules/audit/evidence/shared-documents.ts';
+import type { DraftNeed, SomeStep, StepHandle, StepsByNode } from '../board/step-handle.ts';
+import { isPlanned, byNode, after, ofNodes, unrefused } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
-import { certificateStep, planCertificate } from '../kubelet-certificates.ts';
-import { prepareStep } from '../prepare.ts';
+import { planCertificate } from '../kubelet-certificates.ts';
+import type { Preparation } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
-import { CONTROL_PLANES, after, goal } from '../step-types.ts';
+import { isControlPlane, servingNodes, joinedControlPlanes } from '../scene.ts';
+import { CONTROL_PLANES, goal } from '../step-types.ts';
+import type { Draft } from '../step-types.ts';
 import { hasOtherVersion } from '../upgrade/other-versions.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { planCertificateRenewal } from './plan-certificate-renewal.ts';
 import { planComponents } from './plan-components.ts';
 import { planKubeProxySettings } from './plan-kube-proxy.ts';
-import { kubeletStep, planKubelets } from './plan-kubelets.ts';
+import { planKubelets } from './plan-kubelets.ts';
 import { documentChange } from './plan-shared-document.ts';
 import type { WantedDocument } from './plan-shared-document.ts';
 
-const COMPONENTS_STEP = 'cluster/control-plane-settings';
-const KUBELETS_STEP = 'cluster/kubelet-settings';
+/** Earlier steps that new settings rely on. */
+interface SettingsNeeds {
+  readonly api: readonly DraftNeed[];
+  readonly prepared: ReadonlyMap<string, Preparation>;
+  /** Lists the addresses for which kubelets get certificates. */
+  readonly addresses: SomeStep;
+  readonly kubeProxy: SomeStep;
+}
 
-/** Steps that write the settings that nodes get when they join. */
-export const SETTINGS_STEPS: readonly string[] = [COMPONENTS_STEP, KUBELETS_STEP];
+export interface SettingsSteps {
+  /** The last steps that restart something. */
+  readonly restarts: readonly StepHandle[];
+  /** Steps that write the settings that nodes get when they join. */
+  readonly shared: readonly SomeStep[];
+  /** Waits for the serving certificates of kubelets that restart. */
+  readonly certificates: StepsByNode;
+  readonly proofs: StepsByNode;
+}
 
 /**
  * Drafts the changes that give a running cluster the settings of the file. It does not matter whether the file has changed or somebody has changed a node by hand. The settings
- * that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there. Returns the planned steps that restart something.
+ * that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there.
  */
-export function planSettings(scene: Scene, contexts: readonly NodeContext[], api: readonly Need[]): readonly string[] {
+export function planSettings(scene: Scene, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy }: SettingsNeeds): SettingsSteps {
   const { wide, defaults, board } = scene;
-  const kubelets = planKubelets(scene, contexts, []);
+  const kubelets = planKubelets(scene, contexts, prepared);
+  const restarted = contexts.filter(({ node }) => isPlanned(kubelets.byNode.get(node.name)));
   // Afterwards, API servers may trust only kubelet certificates from the cluster's CA.
-  for (const context of contexts) if (kubelets.includes(kubeletStep(context.node.name))) planCertificate(scene, context, after(kubeletStep(context.node.name)));
-  const certificates = after(...contexts.map(({ node }) => certificateStep(node.name)));
-  // No API server restarts while the preparation of another control plane may restart its runtime.
-  const prepared = after(...contexts.filter(({ node }) => node.role === 'control-plane').map(({ node }) => prepareStep(node.name)));
-  const components = planComponents(scene, contexts, [...seenOnly(scene, [...prepared, ...certificates]), ...after(...kubelets)]);
-  const renewals = planCertificateRenewal(scene, contexts, [...seenOnly(scene, prepared), ...after(...kubelets, ...components)]);
-  // During an upgrade, kubeadm changes its configuration with the first control plane.
-  if (hasOtherVersion(scene)) board.skip(COMPONENTS_STEP);
-  else
-    planDocument(scene, {
-      ...{ id: COMPONENTS_STEP, title: 'change the settings for joining control planes', needs: [...api, ...after(...components)] },
-      ...{ name: KUBEADM, document: clusterConfiguration(wide, defaults), countsAsNothing: () => false },
-    });
-  planDocument(scene, {
-    ...{ id: KUBELETS_STEP, title: 'change the settings for joining kubelets', needs: [...api, ...after(...kubelets)] },
-    ...{ name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros },
-  });
-  planKubeProxySettings(scene, [...api, ...after(...kubelets)]);
-  return [...kubelets, ...components, ...renewals];
+  const certificates = byNode(restarted, (context) => planCertificate(scene, context, after(addresses, kubelets.byNode.get(context.node.name))));
+  const machines = ofNodes(prepared, contexts.filter(isControlPlane)).map(({ machine }) => machine);
+  const needs = after(...unrefused([...machines, ...certificates.values()]), ...kubelets.last);
+  const turns = new Turns(board, { needs, controlPlanes: servingNodes(joinedControlPlanes(scene, contexts)) });
+  const proofs = planComponents(scene, contexts, turns);
+  const components = turns.last();
+  planCertificateRenewal(scene, contexts, turns);
+  const ofControlPlanes = { name: KUBEADM, document: clusterConfiguration(wide, defaults), countsAsNothing: () => false };
+  const ofKubelets = { name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros };
+  const shared = [
+    // During an upgrade, kubeadm changes its configuration with the first control plane.
+    hasOtherVersion(scene) ? undefined : planDocument(scene, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components)] }),
+    planDocument(scene, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
+  ];
+  planKubeProxySettings(scene, [...api, ...after(...kubelets.last, kubeProxy)]);
+  return { restarts: [...kubelets.last, ...turns.last()], shared, certificates, proofs };
 }
 
-/** Leaves out refused steps, so that a machine that could not be observed does not block others. */
-function seenOnly({ board }: Scene, needs: readonly Need[]): readonly Need[] {
-  const refused = new Set(board.refused().map(({ id }) => id));
-  return needs.filter(({ step }) => !refused.has(step));
-}
+const COMPONENTS_STEP = { id: 'cluster/control-plane-settings', title: 'change the settings for joining control planes' };
+const KUBELETS_STEP = { id: 'cluster/kubelet-settings', title: 'change the settings for joining kubelets' };
 
-interface DocumentStep extends WantedDocument {
-  readonly id: string;
-  readonly title: string;
-  readonly needs: readonly Need[];
-}
-
-function planDocument(scene: Scene, { id, title, needs, ...wanted }: DocumentStep): void {
+function planDocument(scene: Scene, wanted: WantedDocument, draft: Pick<Draft, 'id' | 'title' | 'needs'>): SomeStep {
   const change = documentChange(scene, wanted);
-  if (change === undefined) scene.board.skip(id);
-  else scene.board.add({ id, title, on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(change)] });
+  return change && scene.board.add({ ...draft, on: { anyOf: CONTROL_PLANES }, actions: [goal(change)] });
 }

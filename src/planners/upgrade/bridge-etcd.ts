@@ -2,18 +2,18 @@ import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import type { SomeStep } from '../board/step-handle.ts';
+import type { Turns } from '../board/turns.ts';
 import { withValue } from '../repair/yaml-edit.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode } from '../scene.ts';
 import { healthOf, servingProof } from '../settings/plan-components.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import { goal } from '../step-types.ts';
-import type { Gate } from '../step-types.ts';
 import { manifestToBridge } from './needs-etcd-bridge.ts';
-import type { Turns } from './turns.ts';
 
 /** Drafts a newer patch of etcd on one control plane. If the member does not work with it, it gets the old one back. Later steps wait until every member has it, and are refused if one cannot get it. */
-export function bridgeEtcd(scene: Scene, context: NodeContext, { turns, gates }: { readonly turns: Turns; readonly gates: readonly Gate[] }): void {
+export function bridgeEtcd(scene: Scene, context: NodeContext, turns: Turns): SomeStep {
   const { board, release } = scene;
   const path = manifestPath('etcd');
   const lane = laneOfNode(context);
@@ -21,21 +21,25 @@ export function bridgeEtcd(scene: Scene, context: NodeContext, { turns, gates }:
   const before = manifestToBridge(board, context, release);
   const file = board.read(lane, fileKey(path));
   const text = before === undefined ? undefined : withValue(before, 'spec.containers.0.image', release.images['etcd-bridge']);
-  if (before === undefined || file?.type !== 'file') return board.skip(id);
+  if (before === undefined || file?.type !== 'file') return undefined;
   if (text === undefined) return turns.refuse(id, lane, `${path} has no image that kubewright can change. Compare it with that of another control plane`);
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(before))
     return turns.refuse(id, lane, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
   const command = commandIn(before, 'etcd') ?? [];
-  turns.require({
+  return turns.require({
     id,
     title: `run etcd ${release.versions['etcd-bridge']} before ${release.versions.etcd}`,
     on: { lane },
-    gates,
     actions: [
       goal({
-        ...{ kind: 'component-settings', component: 'etcd', path, content: board.texts.add(text), was: { sha256: file.sha256, text: before } },
-        ...{ command, health: healthOf('etcd', context, command) },
+        kind: 'component-settings',
+        component: 'etcd',
+        path,
+        content: board.texts.add(text),
+        was: { sha256: file.sha256, text: before },
+        command,
+        health: healthOf('etcd', context, command),
       }),
       servingProof(context),
     ],

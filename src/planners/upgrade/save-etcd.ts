@@ -1,11 +1,11 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Need } from '../../plan/plan.ts';
 import { SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
+import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode } from '../scene.ts';
-import { after, means } from '../step-types.ts';
+import { means } from '../step-types.ts';
 
 const healthyKey = clusterKey(
   'healthy etcd members',
@@ -27,24 +27,19 @@ export function etcdWords({ board }: Pick<Scene, 'board'>, context: NodeContext)
 
 /**
  * Offers a step that saves etcd before the first control plane changes, on the one that changes last. If an earlier run died within the upgrade of the first one, that one's member
- * may have the new version already. Returns the needs of the upgrade.
+ * may have the new version already.
  */
-export function offerSnapshot(scene: Scene, controlPlanes: readonly NodeContext[], before: readonly Need[]): readonly Need[] {
+export function offerSnapshot(scene: Scene, controlPlanes: readonly NodeContext[], needs: readonly DraftNeed[]): StepHandle {
   const { board, wide } = scene;
   const chosen = lastHealthy(scene, controlPlanes);
-  if (chosen === undefined) {
-    board.refuse('cluster/save-etcd', undefined, 'no control plane has a healthy etcd member');
-    return after('cluster/save-etcd');
-  }
+  if (chosen === undefined) return board.refuse('cluster/save-etcd', undefined, 'no control plane has a healthy etcd member');
   const { name } = chosen.node;
   const start = `before-${wide.kubernetesVersion}-`;
-  const id = `${name}/save-etcd`;
-  board.offerMeans({
-    id,
+  return board.offerMeans({
+    id: `${name}/save-etcd`,
     title: `save etcd in ${SNAPSHOT_DIR}`,
     on: { lane: laneOfNode(chosen) },
-    needs: before,
+    needs,
     actions: [means({ kind: 'etcd-saved', node: name, name: `${start}${etcdWords(scene, chosen)}`, keepsOnly: start })],
   });
-  return after(id);
 }

@@ -5,12 +5,12 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
 import { applyPart, partContext } from '../addons/part-actions.ts';
+import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Scene } from '../scene.ts';
 import { CONTROL_PLANES, goal } from '../step-types.ts';
 import type { Gate } from '../step-types.ts';
-import type { Turns } from './turns.ts';
 
 const KUBE_PROXY_WORKLOAD = 'kube-system/DaemonSet/kube-proxy';
 

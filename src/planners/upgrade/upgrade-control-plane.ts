@@ -5,6 +5,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import type { Turns } from '../board/turns.ts';
 import { upgradeConfiguration } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
 import { identityOf } from '../join.ts';
@@ -14,9 +16,8 @@ import { healthOf, podsProof, servingProof } from '../settings/plan-components.t
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means } from '../step-types.ts';
 import type { Gate } from '../step-types.ts';
-import type { Turns } from './turns.ts';
 
-export const upgradeStep = (node: string): string => `${node}/upgrade`;
+const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
 /** etcd first: the API server needs it. */
 const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controllerManager', 'scheduler'];
@@ -33,7 +34,7 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
   const version = `v${wide.kubernetesVersion}`;
   const keepsEtcd = board.read(laneOfNode(context), podImageKey('etcd')) === scene.release.images.etcd;
   turns.require({
-    id: upgradeStep(context.node.name),
+    id: upgradeId(context),
     title: `upgrade the control plane to ${version}`,
     on: { lane: laneOfNode(context) },
     gates,
@@ -51,6 +52,10 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
       ...podsProof(board, context, { goesOn: true }),
     ],
   });
+}
+
+export function refuseUpgrade({ board }: Scene, context: NodeContext, why: string): StepHandle {
+  return board.refuse(upgradeId(context), laneOfNode(context), why);
 }
 
 function upgradedPods({ release, defaults }: Scene, context: NodeContext): readonly UpgradedPod[] {

@@ -1,21 +1,21 @@
+import type { Disruption } from '../../actions/disruption.ts';
 import { kubeletVersionKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
+import type { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
-import { returnActions, returnStep } from '../plan-node-settings.ts';
+import { returnDraft } from '../plan-node-settings.ts';
 import { kubeletPrograms, runtimeActions } from '../prepare.ts';
 import type { Scene } from '../scene.ts';
 import { laneOfNode } from '../scene.ts';
 import { goal, means } from '../step-types.ts';
-import type { Gate, Pool } from '../step-types.ts';
+import type { Pool } from '../step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from './other-versions.ts';
-import type { Turns } from './turns.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 
 interface KubeletTurn {
   readonly turns: Turns;
-  readonly gates: readonly Gate[];
   /** The control planes that can drain the node. */
   readonly pool: Pool;
 }
@@ -24,20 +24,22 @@ interface KubeletTurn {
  * Drafts the new runtime and kubelet of one node. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew Policy"). A
  * node that an interrupted run drained takes pods again before the next node has its turn.
  */
-export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gates, pool }: KubeletTurn): void {
+export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, pool }: KubeletTurn): void {
   const { board, wide } = scene;
   const { name, role } = context.node;
   const version = `v${wide.kubernetesVersion}`;
+  // The containers of static pods may start again too.
+  const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
   if (runsOtherKubelet(scene, context)) {
     const isOtherMinor = minorsBetween(board.read(undefined, kubeletVersionKey(name)) ?? '', version) !== 0;
     if (isOtherMinor) turns.add({ id: `${name}/drain`, title: `drain ${name}`, on: { anyOf: pool }, actions: [goal({ kind: 'node-drained', node: name })] });
     // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
-    turns.add({ id: `${name}/upgrade-runtime`, title: 'upgrade the container runtime', on: { lane: laneOfNode(context) }, gates, actions: runtimeActions(scene, context) });
+    turns.add({ id: `${name}/upgrade-runtime`, title: 'upgrade the container runtime', on: { lane: laneOfNode(context) }, disrupts, actions: runtimeActions(scene, context) });
     turns.add({
       id: `${name}/upgrade-kubelet`,
       title: `upgrade the kubelet to ${version}`,
       on: { lane: laneOfNode(context) },
-      gates,
+      disrupts,
       actions: [
         ...(role === 'worker' ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(scene, context) })] : []),
         ...kubeletPrograms(scene, context),
@@ -49,5 +51,5 @@ export function upgradeKubelet(scene: Scene, context: NodeContext, { turns, gate
       ],
     });
   }
-  turns.add({ id: returnStep(name), title: `uncordon ${name}`, on: { anyOf: pool }, actions: returnActions(name) });
+  turns.add(returnDraft(name, `uncordon ${name}`, pool));
 }

@@ -1,0 +1,97 @@
+import type { LaneId } from '../../plan/plan.ts';
+import { laneId } from '../../plan/plan.ts';
+import type { DraftBoard } from '../draft-board.ts';
+import type { Draft } from '../step-types.ts';
+import type { ServingNode } from './disruption-guard.ts';
+import type { DraftNeed, StepHandle, SomeStep } from './step-handle.ts';
+import { isPlanned, isRefused, present, after } from './step-handle.ts';
+
+/** Time for the previous control plane to serve again. */
+export const TURN_DEADLINE_MS = 120_000;
+
+interface Order {
+  /** The first step waits for these. */
+  readonly needs?: readonly DraftNeed[];
+  /** The control planes that work. Only steps on them may restart etcd or an API server. */
+  readonly controlPlanes?: readonly ServingNode[];
+  readonly gateDeadlineMs?: number;
+}
+
+/**
+ * Orders everything that disrupts. Each step waits for the previous one, so none follows one that has failed. A step on a control plane gets the gates for what it takes down, and
+ * hands over the leadership of etcd before its member restarts (`disruption-guard.ts`).
+ */
+export class Turns {
+  readonly #board: DraftBoard;
+  readonly #order: Order;
+  #last: readonly StepHandle[] = [];
+
+  constructor(board: DraftBoard, order: Order = {}) {
+    this.#board = board;
+    this.#order = order;
+  }
+
+  /** Adds a step if it has something to do. Later steps go on without it if it is refused. */
+  add(draft: Draft): StepHandle {
+    const step = this.#board.add(this.#inTurn(draft));
+    return isPlanned(step) ? this.#follow(step) : step;
+  }
+
+  /** Like `add`, but if the step is refused, the later ones are refused too. */
+  require(draft: Draft): StepHandle {
+    const step = this.add(draft);
+    return isRefused(step) ? this.#follow(step) : step;
+  }
+
+  /** Adds a step that has no goal of its own. */
+  addMeans(draft: Draft): StepHandle {
+    return this.#follow(this.#board.addMeans(this.#inTurn(draft)));
+  }
+
+  /** Refuses a step, and with it the later ones. */
+  refuse(id: string, lane: LaneId, why: string): StepHandle {
+    return this.#follow(this.#board.refuse(id, lane, why));
+  }
+
+  /** Lets the next step wait for steps that another planner has drafted after `needs()`. Does nothing if none of them is planned or refused. */
+  waitFor(...steps: readonly SomeStep[]): void {
+    const open = present(steps).filter((step) => isPlanned(step) || isRefused(step));
+    if (open.length > 0) this.#last = open;
+  }
+
+  /** Drafts the steps of each item in turns of its own. A batch has `atOnce` items with steps, and starts when the previous batch has ended. */
+  inBatches<T>(items: readonly T[], atOnce: number, plan: (item: T, turns: Turns) => void): void {
+    let batch: (readonly StepHandle[])[] = [];
+    for (const item of items) {
+      const own = new Turns(this.#board, { needs: this.needs() });
+      plan(item, own);
+      if (own.last().length > 0) batch.push(own.last());
+      if (batch.length < atOnce) continue;
+      this.waitFor(...batch.flat());
+      batch = [];
+    }
+    this.waitFor(...batch.flat());
+  }
+
+  /** The steps that end the turns so far. Empty if there are none. */
+  last(): readonly StepHandle[] {
+    return this.#last;
+  }
+
+  /** What the next step waits for. */
+  needs(): readonly DraftNeed[] {
+    return this.#last.length === 0 ? (this.#order.needs ?? []) : after(...this.#last);
+  }
+
+  #follow(step: StepHandle): StepHandle {
+    this.#last = [step];
+    return step;
+  }
+
+  #inTurn(draft: Draft): Draft {
+    const { controlPlanes = [], gateDeadlineMs = TURN_DEADLINE_MS } = this.#order;
+    const own = controlPlanes.find(({ node }) => 'lane' in draft.on && laneId(node) === draft.on.lane);
+    const turn = own && { own, others: controlPlanes.filter((other) => other !== own), gateDeadlineMs };
+    return { ...draft, needs: [...this.needs(), ...(draft.needs ?? [])], ...(turn !== undefined && { turn }) };
+  }
+}

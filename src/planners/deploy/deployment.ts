@@ -1,0 +1,52 @@
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { Cluster, NodeContext } from '../../model/cluster.ts';
+import type { Removal } from '../changes/departures.ts';
+import type { DraftBoard } from '../draft-board.ts';
+import type { FormerServer } from '../forget-connections.ts';
+import { formerServers } from '../forget-connections.ts';
+import type { Rejoin } from '../moving-control-planes.ts';
+import type { QuorumNotes } from '../remove-node.ts';
+import type { Scene } from '../scene.ts';
+import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
+
+/** Nodes that leave, grouped by the way they leave. */
+interface Departures {
+  readonly all: readonly Removal[];
+  readonly dead: readonly Removal[];
+  readonly rejoins: readonly Rejoin[];
+  readonly forGood: readonly Removal[];
+  /** The control planes among them, as the cluster knew them before the plan. */
+  readonly servers: readonly FormerServer[];
+}
+
+/** Everything that is decided before the first phase. */
+export interface Deployment {
+  readonly scene: Scene;
+  readonly cluster: Cluster;
+  /** All nodes of the file. */
+  readonly contexts: readonly NodeContext[];
+  /** Nodes that get steps. */
+  readonly concerned: readonly NodeContext[];
+  /** Those of them that do not leave to join again. */
+  readonly staying: readonly NodeContext[];
+  /** Whether a cluster runs, and an API server has answered. */
+  readonly isRunning: boolean;
+  /** The control plane that creates the cluster. */
+  readonly creator: NodeContext | undefined;
+  readonly hosts: readonly HostFacts[];
+  readonly leaving: Departures;
+  /** Set if a part of the cluster has another version than the file. */
+  readonly upgrade: UpgradeChoices | undefined;
+  readonly notes: QuorumNotes;
+}
+
+/** Call it before the first draft, because drafts change the predicted facts. */
+export function departuresOf(board: DraftBoard, all: readonly Removal[], contexts: readonly NodeContext[]): Departures {
+  return {
+    all,
+    dead: all.filter(({ consent }) => consent === 'dead'),
+    rejoins: all.flatMap((removal) => contexts.filter(({ node }) => node.name === removal.successor).map((context) => ({ removal, context }))),
+    forGood: all.filter(({ consent }) => consent === 'remove'),
+    servers: formerServers(board, all),
+  };
+}

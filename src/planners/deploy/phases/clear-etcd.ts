@@ -1,0 +1,22 @@
+import { byNode } from '../../board/step-handle.ts';
+import { isDown } from '../../changes/departures.ts';
+import { planForgottenJoin } from '../../join.ts';
+import { planDeparted } from '../../plan-departed.ts';
+import { planDownMembers } from '../../remove-node.ts';
+import { offerSavedEtcd } from '../../save-before-removal.ts';
+import { isControlPlane } from '../../scene.ts';
+import { planUnstartedMembers } from '../../unstarted-members.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+/** Removes the members that keep etcd from taking or sparing another one: those that are down, and those of joins that never finished. */
+export function clearEtcd({ scene, cluster, contexts, staying, isRunning, leaving, notes }: Deployment): Reached<'unstarted' | 'forgottenJoins' | 'removalBasis'> {
+  const { board } = scene;
+  const unstarted = isRunning ? planUnstartedMembers(scene, contexts, leaving.all) : [];
+  const down = leaving.all.filter(isDown);
+  const saved = down.length > 0 ? offerSavedEtcd(scene, contexts.filter(isControlPlane), { removals: leaving.all, notes }) : undefined;
+  const downMembers = planDownMembers(board, down, { notes, saved });
+  const forgottenJoins = byNode(isRunning ? staying : [], (context) => planForgottenJoin(scene, context));
+  const departed = isRunning ? planDeparted(board, leaving.all, cluster.nodes) : undefined;
+  return { unstarted, forgottenJoins, removalBasis: { notes, saved, departed, downMembers } };
+}

@@ -1,0 +1,16 @@
+import { planAddons } from '../../addons/plan-addons.ts';
+import { planKubeProxy } from '../../addons/plan-kubeadm-addons.ts';
+import { finished, ofNodes } from '../../board/step-handle.ts';
+import { planAddresses } from '../../kubelet-certificates.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+/** Installs everything that needs only an API server. */
+export function installAddons(
+  { scene, contexts, hosts }: Deployment,
+  { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
+): Reached<'kubeProxy' | 'addons' | 'addresses'> {
+  const kubeProxy = planKubeProxy(scene, hosts, api);
+  const addons = planAddons(scene, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
+  return { kubeProxy, addons, addresses: planAddresses(scene, contexts, api) };
+}

@@ -1,0 +1,13 @@
+import { isDown } from '../../changes/departures.ts';
+import { planPrepares } from '../../prepare.ts';
+import { offerSavedEtcd } from '../../save-before-removal.ts';
+import { isControlPlane } from '../../scene.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+/** Gives the machines what they need before kubeadm. Unless a member that is down has left already, etcd is saved afterwards. */
+export function prepare({ scene, contexts, staying, leaving, notes }: Deployment, { removalBasis }: Reached<'removalBasis'>): Reached<'prepared' | 'removalBasis'> {
+  const prepared = planPrepares(scene, staying);
+  if (leaving.all.some(isDown)) return { prepared, removalBasis };
+  return { prepared, removalBasis: { ...removalBasis, saved: offerSavedEtcd(scene, contexts.filter(isControlPlane), { removals: leaving.all, notes, prepared }) } };
+}

@@ -1,0 +1,26 @@
+import { after, isRefused } from '../../board/step-handle.ts';
+import { planForgottenConnections } from '../../forget-connections.ts';
+import type { PodTakers } from '../../remove-node.ts';
+import { planRemovals } from '../../remove-node.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+import { arrivalsOf, proxiesOf } from '../milestones.ts';
+
+type Takers = Reached<'members' | 'unseen' | 'labels' | 'addons'>;
+
+export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTakers {
+  return { members: [...members, ...unseen].map(({ node }) => node.name), labels: [...labels.values()], addons: addons.all };
+}
+
+/** Nodes leave for good when all others have joined. */
+export function remove(
+  { scene, contexts, concerned, leaving }: Deployment,
+  reached: Takers & Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'removalBasis' | 'removed'>,
+): Reached<'removed'> {
+  const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
+  const order = { needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded), proxies: proxiesOf(reached, concerned), takers: podTakersOf(reached) };
+  const removed = [...reached.removed, ...planRemovals(scene.board, removals, { ...reached.removalBasis, ...order })];
+  const members = reached.members.filter(({ node }) => !isRefused(reached.prepared.get(node.name)?.machine));
+  planForgottenConnections(scene, { contexts, members }, removed, leaving.servers);
+  return { removed };
+}

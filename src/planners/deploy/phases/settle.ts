@@ -1,0 +1,66 @@
+import { awaitedWorkloads } from '../../addons/part-actions.ts';
+import { joinedSoFar, awaitNetworkPods } from '../../await-joined.ts';
+import { isRefused, finished, ofNodes, after } from '../../board/step-handle.ts';
+import type { SomeStep } from '../../board/step-handle.ts';
+import { planRestored } from '../../restore/plan-restored.ts';
+import { isControlPlane } from '../../scene.ts';
+import type { Scene } from '../../scene.ts';
+import { CONTROL_PLANES, goal } from '../../step-types.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+const READY_SECONDS = 180;
+const ROLLOUT_SECONDS = 180;
+
+export const READY_STEP = 'cluster/ready';
+export const JOINED_READY_STEP = 'cluster/joined-ready';
+export const REVOKE_STEP = 'cluster/tokens';
+
+type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'upgraded' | 'secrets' | 'joins' | 'certificates' | 'removed'>;
+
+/** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
+export function settle(deployment: Deployment, reached: Before): object {
+  const { scene, concerned } = deployment;
+  const { repairs, joins, proofs, creation } = reached;
+  const changes = [
+    ...reached.upgraded,
+    ...concerned.flatMap(({ node: { name } }) => [...(repairs.get(name) ?? []), joins.get(name), proofs.get(name)]),
+    // DaemonSets wait for the pods of a node until its object is deleted.
+    ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
+  ];
+  const ready = planReady(deployment, reached, changes);
+  if (isRefused(ready)) planJoinedReady(scene, reached);
+  planRestored(scene, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
+  const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
+  scene.board.add({ id: REVOKE_STEP, title: 'revoke bootstrap tokens', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal({ kind: 'tokens-revoked' })] });
+  return {};
+}
+
+/** Waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not wait. */
+function planReady({ scene, concerned, upgrade }: Deployment, { prepared, kubeProxy, addons }: Before, changes: readonly SomeStep[]): SomeStep {
+  if (scene.parts.network.owner === 'user') return undefined;
+  return scene.board.add({
+    id: READY_STEP,
+    title: 'wait for the nodes and the add-ons',
+    on: { anyOf: CONTROL_PLANES },
+    // If a machine could not be observed, its preparation is refused, and then this step is refused too.
+    needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
+    actions: [
+      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: READY_SECONDS }),
+      ...awaitedWorkloads(scene, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
+    ],
+  });
+}
+
+/** While a machine is unreachable, the cluster cannot settle. The run still waits for the nodes that it joins. */
+function planJoinedReady({ board }: Scene, { addons, proofs }: Before): void {
+  const joined = joinedSoFar(board);
+  if (joined.length === 0) return;
+  board.add({
+    id: JOINED_READY_STEP,
+    title: 'wait for the new nodes',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(addons.network, ...joined.map((node) => proofs.get(node))),
+    actions: joined.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: READY_SECONDS }), awaitNetworkPods(node)]),
+  });
+}
