@@ -1,6 +1,5 @@
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import type { ClusterEntry } from '../../planners/testing/any-cluster.ts';
-import type { NodeEntry } from '../../spec/schema.ts';
+import type { ClusterEntry, NodeEntry } from '../../planners/testing/any-cluster.ts';
 import type { SimWorld } from '../sim-world.ts';
 
 /** One change of a running cluster: an edit of its file, something that happens to its machines, or both. */

@@ -1,0 +1,109 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parseDocument } from 'yaml';
+import type { BackupJson } from '../../src/contract/backup.ts';
+import { everythingOf } from '../lab-support/attempts.ts';
+import { auditedFrom } from '../lab-support/audit.ts';
+import { longestGapMs, membersServe, writeThroughAny } from '../lab-support/control-plane-watch.ts';
+import { etcdMembers } from '../lab-support/etcd.ts';
+import { hostPace } from '../lab-support/host-pace.ts';
+import { apiEndpoints } from '../lab-support/kubeadm/story.ts';
+import { failuresOf, nameInPods } from '../lab-support/kubeadm/story-tests.ts';
+import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
+import { argumentsOf } from '../lab-support/process-starts.ts';
+import { machineOfInit } from '../lab-support/node-of-init.ts';
+import { kubectl } from '../lab-support/operator-kubectl.ts';
+import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
+import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
+import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
+import { allGood, sampleDuring } from '../lab-support/samples.ts';
+import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
+import { SHARED_LAB, machinesOf, raiseLab, readClusterFile } from '../lab-support/test-lab.ts';
+import type { Machine } from '../lab-support/test-lab.ts';
+
+const WELL_WITHIN_MS = 120_000;
+const AFTERWARDS = 'made-afterwards';
+const JOINS = 'cp-4';
+const QUOTA_BYTES = 6_442_450_944;
+
+/** The life of a cluster after its first day. Each test continues with the cluster of the test before, and this is the last file that uses the shared cluster. */
+describe('a running cluster', () => {
+  let file: string;
+  let first: Machine;
+  /** All machines that are nodes at the end. */
+  let others: readonly Machine[];
+  let witness: Machine;
+  let operator: OperatorKubectl;
+
+  beforeAll(async () => {
+    const cluster = sharedCluster();
+    file = cluster.clusterFile;
+    const before = await machinesOf(SHARED_LAB.name);
+    first = await machineOfInit(before.filter(isControlPlane));
+    const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: 4 });
+    others = machines.filter(({ name }) => name !== first.name && (name === JOINS || cluster.machines.some((node) => node.name === name)));
+    witness = others.find(isControlPlane)!;
+    operator = { ...(await operatorOf(cluster)), server: `https://${witness.address}:6443` };
+  });
+
+  afterAll(async () => endSharedCluster());
+
+  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
+    const document = parseDocument(readFileSync(file, 'utf8'));
+    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
+    document.addIn(['spec', 'nodes'], (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === JOINS));
+    writeFileSync(file, String(document));
+    const controlPlanes = [first, ...others.filter(isControlPlane)] as const;
+    const attempts = { write: writeThroughAny(operator.kubeconfig, controlPlanes), members: await membersServe(2, controlPlanes) };
+
+    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
+
+    expect(complaintsOf('apply', result)).toEqual([]);
+    const [writes, members] = [samples.get('write')!, samples.get('members')!];
+    console.log(`${Math.round(result.seconds)} s; ${writes.length} writes, longest gap ${longestGapMs(writes)} ms; ${members.length} looks at the members`);
+    expect(members.filter(({ isGood }) => !isGood)).toEqual([]);
+    expect(longestGapMs(writes)).toBeLessThan(5000);
+    const steps = ['cp-1/etcd', 'cp-2/etcd', 'cp-3/etcd', `${JOINS}/join`];
+    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
+    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
+    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
+  });
+
+  it('loses the control plane that ran init, while kubectl, the API by its service, names and metrics go on', async () => {
+    const remaining = { machines: others, operator, pods: await startProbePods(operator) };
+    await allGood(everythingOf(remaining), WELL_WITHIN_MS);
+
+    const remove = ['node', 'remove', first.name, '-f', file, '--yes', '--allow', `remove=${first.name}`, '--no-verify'];
+    const { result, samples } = await sampleDuring(() => kubewright(remove), 500 * hostPace(), everythingOf(remaining));
+
+    expect(complaintsOf('node remove', result)).toEqual([]);
+    expect(failuresOf(samples)).toEqual([]);
+    await offerName(operator, AFTERWARDS);
+    await allGood({ ...everythingOf(remaining), ...nameInPods(remaining, AFTERWARDS) }, WELL_WITHIN_MS);
+    const left = others.filter(isControlPlane);
+    expect((await etcdMembers(witness)).map(({ name }) => name)).toEqual(left.map(({ name }) => name).toSorted());
+    expect(await apiEndpoints(operator)).toEqual(left.map(({ address }) => address).toSorted());
+    const { report } = await auditedFrom(witness);
+    expect(report.findings.filter(({ code }) => /^shared-|-of-one-node$|^kubernetes-endpoints/.test(code))).toEqual([]);
+  });
+
+  it('gets back the contents of a backup, and nothing from after it', async () => {
+    const { directory } = sharedCluster();
+    const [identity, key] = [join(directory, 'backup.key'), await generateX25519Identity()];
+    writeFileSync(identity, `${key}\n`, { mode: 0o600 });
+    await kubectl(operator, 'create', 'secret', 'generic', 'password', '--from-literal=word=xyzzy');
+    const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
+    await kubectl(operator, 'delete', 'secret', 'password');
+    await kubectl(operator, 'create', 'namespace', 'later');
+
+    const allowed = ['restore', 'replace'].flatMap((code) => ['--allow', `${code}=${SHARED_LAB.name}`]);
+    const restored = await kubewright(['restore', (JSON.parse(made.stdout) as BackupJson).path, '--identity', identity, '-f', file, '--yes', ...allowed]);
+
+    expect(complaintsOf('restore', restored)).toEqual([]);
+    expect(atob(await kubectl(operator, 'get', 'secret', 'password', '-o', 'jsonpath={.data.word}'))).toBe('xyzzy');
+    expect(await kubectl(operator, 'get', 'namespace', 'later', '--ignore-not-found')).toBe('');
+    expect(complaintsOf('plan', await kubewright(['plan', '--exit-code', '-f', file]))).toEqual([]);
+  });
+});
