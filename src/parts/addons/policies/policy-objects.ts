@@ -35,9 +35,9 @@ export function policyRemovalObjects({ images }: Release): readonly SharedDocume
   return [daemonSet(remover)];
 }
 
-/** The controller only reads. Upstream's program also watches objects for its router and its service proxy. */
-function rulesFor({ images, upstreamImages }: Release) {
-  const isWhole = images['kube-router'] === upstreamImages['kube-router'];
+/** The controller only reads. Upstream's program also watches objects for its router and its service proxy. Only its version 2.1 needs `endpoints`. */
+function rulesFor({ imageSet }: Release) {
+  const isWhole = imageSet === 'published';
   const read = ['get', 'list', 'watch'] as const;
   return [
     { apiGroups: [''], resources: ['namespaces', 'nodes', 'pods', ...(isWhole ? (['endpoints', 'services'] as const) : [])], verbs: read },

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { POLICY_PROGRAMS } from './policy-programs.ts';
+import { POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const KERNEL = [
   ...['*filter', ':INPUT ACCEPT [0:0]', ':KUBE-SERVICES - [0:0]', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-OLD - [0:0]'],
@@ -18,10 +18,14 @@ beforeAll(() => {
     writeFileSync(join(root, path), text);
     chmodSync(join(root, path), 0o755);
   };
-  for (const directory of ['programs', 'real']) mkdirSync(join(root, directory));
+  for (const directory of ['programs', 'real', 'backend']) mkdirSync(join(root, directory));
   for (const [name, text] of Object.entries(POLICY_PROGRAMS)) put(`programs/${name}`, text.replaceAll('/run/policies', root));
-  put('real/iptables-save', `#!/bin/sh\ncat <<'END'\n${KERNEL.join('\n')}\nEND\n`);
-  put('real/iptables-restore', `#!/bin/sh\necho "$*" > ${root}/words; cat > ${root}/restored\n`);
+  put('backend/iptables-save', `#!/bin/sh\ncat <<'END'\n${KERNEL.join('\n')}\nEND\n`);
+  put('backend/iptables-restore', `#!/bin/sh\necho "$*" > ${root}/words; cat > ${root}/restored\n`);
+  put('backend/iptables', '#!/bin/sh\nprintf \'%s\\n\' "$@"\n');
+  put('real/xtables-nft-multi', `#!/bin/sh\nname=$1; shift; exec "${root}/backend/$name" "$@"\n`);
+  // The wrappers of upstream's image, on a read-only root.
+  for (const name of ['iptables', 'iptables-save', 'iptables-restore']) put(`real/${name}`, '#!/bin/sh\necho No valid subcommand given >&2; exit 1\n');
   put('real/ipset', `#!/bin/sh\nprintf '%s\\n' 'create KUBE-SRC-A hash:ip' 'add KUBE-SRC-A 10.0.0.1' 'create others hash:ip' 'add others 9.9.9.9'\n`);
 });
 afterAll(() => rmSync(root, { recursive: true }));
@@ -46,4 +50,23 @@ it('has it replace only these, without the rule that would overrule others, and 
     ...['*filter', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-NEW - [0:0]', ':KUBE-POD-FW-OLD - [0:0]', '-X KUBE-POD-FW-OLD', 'COMMIT'],
   ]);
   expect(/--comment "([^"]*)" -j DROP/.exec(restored.join('\n'))?.[1]?.length).toBeLessThan(256);
+});
+
+it('keeps one copy of a rule that an iptables with a broken check has added twice', () => {
+  const rule = '-A KUBE-ROUTER-INPUT -d 10.96.0.0/16 -j RETURN';
+  const lines = ['*filter', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-OLD - [0:0]', rule];
+  run('iptables-restore', [], [...lines, rule, 'COMMIT', ''].join('\n'));
+  expect(readFileSync(join(root, 'restored'), 'utf8').trim().split('\n')).toEqual([...lines, 'COMMIT']);
+});
+
+it('passes single commands on, but lets none of them overrule the rules of others', () => {
+  const words = ['-A', 'KUBE-NWPLCY-TAIL', '--comment', 'accept netpol-ok', '-m', 'mark', '--mark', '0x20000/0x20000', '-j'];
+  expect(run('iptables', [...words, 'ACCEPT', '--wait'])).toEqual([...words, 'RETURN', '--wait']);
+  expect(run('iptables', ['-A', 'KUBE-NWPLCY-COMMON', '-j', 'ACCEPT'])).toEqual(['-A', 'KUBE-NWPLCY-COMMON', '-j', 'ACCEPT']);
+});
+
+it('removes the rules without the wrappers', () => {
+  const script = POLICY_REMOVAL.replaceAll('/run/policies', root).replace(/^exec sleep.*$/m, '');
+  execFileSync('sh', ['-c', script], { env: { PATH: `${root}/real:${process.env['PATH'] ?? ''}` } });
+  expect(readFileSync(join(root, 'restored'), 'utf8')).toContain('-D INPUT -j KUBE-ROUTER-INPUT\n-X KUBE-ROUTER-INPUT\n-X KUBE-POD-FW-OLD\n');
 });
