@@ -33,8 +33,11 @@ function podSpec(image: string): object {
         readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 },
         resources: { requests: { cpu: '5m', memory: '16Mi' }, limits: { memory: '128Mi' } },
         securityContext: CONTAINER_SECURITY,
+        // Its server also runs any command with /bin/sh (`/shell`), for everybody who reaches it. An empty folder hides that program.
+        volumeMounts: [{ name: 'no-shell', mountPath: '/bin', readOnly: true }],
       },
     ],
+    volumes: [{ name: 'no-shell', emptyDir: {} }],
   };
 }
 
