@@ -22,6 +22,7 @@ const componentOf = {
   'kube-apiserver': 'kubernetes',
   'kube-controller-manager': 'kubernetes',
   'kube-scheduler': 'kubernetes',
+  'kube-log-runner': 'kubernetes',
   etcd: 'etcd',
   etcdctl: 'etcd',
   etcdutl: 'etcd',
@@ -133,13 +134,13 @@ export const allArtifacts: readonly ArtifactName[] = [
 /** Debian release of these layers. */
 export const imageBaseSuite = 'bookworm';
 
-/** The version of an artifact in a release. */
+/** The version of an artifact in a release. Archives end in `+2` if they are assembled in the second way, so that locks and bundles show which they have. */
 export function artifactVersion(release: Release, name: ArtifactName): string {
   if (isBinaryName(name)) return release.versions[componentOf[name]];
   if (name === 'host-packages') return hostPackagesOf.suite;
-  if (name === 'images-policy') return release.versions['kube-router'];
-  if (name === 'images-etcd-bridge') return release.versions['etcd-bridge'];
-  return imageBases.includes(name) ? imageBaseSuite : release.kubernetes;
+  if (imageBases.includes(name)) return imageBaseSuite;
+  const component = name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
+  return `${release.versions[component]}${release.imageSet === 'assembled-2' ? '+2' : ''}`;
 }
 
 /** The file's base name. Network configurations find a CNI plugin by it. */

@@ -11,7 +11,7 @@ import { buildImageArchive } from './image-archive-build.ts';
 import { buildHostPackages, hostPackagesRecipe } from './host-packages-build.ts';
 import { buildImageBase, imageBaseRecipe } from './image-base-build.ts';
 import { buildIpsetLayer, ipsetLayerRecipe } from './ipset-layer-build.ts';
-import { archiveImages, archiveInputs } from './image-definitions.ts';
+import { archiveImages, inputsOf } from './image-definitions.ts';
 import { buildPause, pauseSource } from './pause-build.ts';
 import type { ArtifactPhase } from './artifact-event.ts';
 import type { Tool } from './requirements.ts';
@@ -55,7 +55,7 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
     goUnit('go-cni-plugins', modules.cniPluginsModule(release)),
     goUnit('go-crictl', modules.crictlModule(release)),
     pauseUnit,
-    goUnit('go-kubernetes', kubernetes, ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']),
+    goUnit('go-kubernetes', kubernetes, ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-log-runner']),
     goUnit('go-etcd', modules.etcdModule(release)),
     archiveUnit('images-control-plane', release),
     imageBaseUnit,
@@ -138,11 +138,11 @@ export const hostPackagesUnit: BuildUnit = {
 };
 
 function archiveUnit(name: ImageArchiveName, release: Release): BuildUnit {
-  const definitions = archiveImages[name];
+  const definitions = archiveImages(name, release);
   return {
     lane: name,
     outputs: [name],
-    inputs: archiveInputs(name),
+    inputs: inputsOf(definitions),
     tools: [],
     recipe: () => definitions.map((definition) => ({ ...definition, name: release.images[definition.role] })),
     make: async ({ outputs, onProgress, ...making }) => {

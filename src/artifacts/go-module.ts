@@ -36,7 +36,7 @@ function one(path: string, version: string): readonly [ModuleVersion] {
   return [{ path, version: `v${version}` }];
 }
 
-/** The seven programs of Kubernetes, and agnhost from the same tag. */
+/** The seven programs of Kubernetes, and agnhost and the entry point of their images from the same tag. */
 export function kubernetesModule({ kubernetes, versions }: Release): GoModule {
   const [major = '', minor = '', patch = ''] = kubernetes.split('.');
   const commands = ['kubeadm', 'kubelet', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'] as const;
@@ -44,7 +44,7 @@ export function kubernetesModule({ kubernetes, versions }: Release): GoModule {
   return {
     requires: one('k8s.io/kubernetes', kubernetes),
     stagingVersion: `v0.${minor}.${patch}`,
-    packages: { ...packages, agnhost: 'k8s.io/kubernetes/test/images/agnhost' },
+    packages: { ...packages, agnhost: 'k8s.io/kubernetes/test/images/agnhost', 'kube-log-runner': 'k8s.io/component-base/logs/kube-log-runner' },
     stamps: {
       ...versionStamps('k8s.io/component-base/version', { major, minor, kubernetes }),
       ...versionStamps('k8s.io/client-go/pkg/version', { major, minor, kubernetes }),

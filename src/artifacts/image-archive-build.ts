@@ -1,13 +1,14 @@
 import { createWriteStream } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from './architecture.ts';
 import type { Artifact, ArtifactName, ImageRecord } from './artifact.ts';
-import type { ImageDefinition } from './image-definitions.ts';
+import type { ImageDefinition } from './image-definition.ts';
 import type { ImageBlob, Image } from './oci-image.ts';
 import { blob, image, imageArchive, layer } from './oci-image.ts';
 import type { TarEntry } from './tar.ts';
-import { fileContent } from './tar.ts';
+import { bytesContent, fileContent } from './tar.ts';
 
 export interface ImageArchiveBuild {
   readonly release: Release;
@@ -20,6 +21,9 @@ export interface ImageArchiveBuild {
 }
 
 const PROGRAM_MODE = 0o755;
+const TEXT_MODE = 0o644;
+/** `cap_net_bind_service=+ep` as the kernel stores it (struct vfs_cap_data, revision 2). */
+const LOW_PORTS = { 'security.capability': Buffer.from(`0100000200040000${'00'.repeat(12)}`, 'hex') };
 
 /** Writes the archive of the images and returns their records. Equal inputs give equal bytes. */
 export async function buildImageArchive(build: ImageArchiveBuild): Promise<readonly ImageRecord[]> {
@@ -35,8 +39,8 @@ export async function buildImageArchive(build: ImageArchiveBuild): Promise<reado
 
 async function imageOf(definition: ImageDefinition, build: ImageArchiveBuild): Promise<Image> {
   const own = await layer(await layerEntries(definition, build.inputs), build.signal);
-  const { entrypoint, command, user } = definition;
-  const config = { name: build.release.images[definition.role], architecture: build.architecture, entrypoint, ...(command && { command }), ...(user && { user }) };
+  const { entrypoint, command, user, workingDirectory } = definition;
+  const config = { name: build.release.images[definition.role], architecture: build.architecture, entrypoint, command, user, workingDirectory };
   return image(config, [...(await baseLayers(definition, build)), own]);
 }
 
@@ -46,15 +50,27 @@ async function baseLayers({ base, tools }: ImageDefinition, { inputs, signal }: 
   return Promise.all(names.map(async (name) => blob(await fileContent(input(inputs, name).path), signal)));
 }
 
-async function layerEntries({ files, directories }: ImageDefinition, inputs: ReadonlyMap<ArtifactName, Artifact>): Promise<readonly TarEntry[]> {
+async function layerEntries(definition: ImageDefinition, inputs: ReadonlyMap<ArtifactName, Artifact>): Promise<readonly TarEntry[]> {
+  const { files, bindsLowPorts, texts = {}, links = {}, without = [], directories = {} } = definition;
   const programs = Object.entries(files).map(async ([path, name]): Promise<TarEntry> => ({
     kind: 'file',
     path,
     mode: PROGRAM_MODE,
     content: await fileContent(input(inputs, name).path),
+    ...(path === bindsLowPorts && { attributes: LOW_PORTS }),
   }));
-  const made = Object.entries(directories ?? {}).map(([path, mode]): TarEntry => ({ kind: 'directory', path, mode }));
-  return [...(await Promise.all(programs)), ...made];
+  return [
+    ...(await Promise.all(programs)),
+    ...Object.entries(texts).map(([path, text]) => textEntry(path, text)),
+    ...Object.entries(links).map(([path, target]): TarEntry => ({ kind: 'link', path, target })),
+    // An empty file with this prefix hides a file of a lower layer.
+    ...without.map((path) => textEntry(join(dirname(path), `.wh.${basename(path)}`), '')),
+    ...Object.entries(directories).map(([path, mode]): TarEntry => ({ kind: 'directory', path, mode })),
+  ];
+}
+
+function textEntry(path: string, text: string): TarEntry {
+  return { kind: 'file', path, mode: text.startsWith('#!') ? PROGRAM_MODE : TEXT_MODE, content: bytesContent(Buffer.from(text)) };
 }
 
 function input(inputs: ReadonlyMap<ArtifactName, Artifact>, name: ArtifactName): Artifact {

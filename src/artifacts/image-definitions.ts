@@ -1,71 +1,99 @@
-import type { ImageRole } from '../catalogue/release.ts';
+import { readFileSync } from 'node:fs';
+import type { ImageRole, Release } from '../catalogue/release.ts';
 import type { ArtifactName, BinaryName, ImageArchiveName } from './artifact.ts';
+import { assetPath } from './asset-path.ts';
+import { firstArchiveImages } from './first-image-definitions.ts';
+import type { ImageDefinition } from './image-definition.ts';
 
-/** The parts of an image. An image without `base` has only static programs. */
-export interface ImageDefinition {
-  readonly role: ImageRole;
-  readonly base?: 'image-base';
-  /** A layer with more programs on top of the base. */
-  readonly tools?: 'image-ipset';
-  /** Path of each program in the image. The paths are those of upstream's image, because upstream's manifests use them. */
-  readonly files: Readonly<Record<string, BinaryName>>;
-  readonly directories?: Readonly<Record<string, number>>;
-  readonly entrypoint: readonly string[];
-  readonly command?: readonly string[];
-  readonly user?: string;
-}
+// Each image has the user, entry point, paths and wrappers of upstream's Dockerfile, and no shell where that has none. So a manifest that works with the one
+// works with the other. docs/design/artifacts.md names the Dockerfiles.
 
 const PROGRAMS = 'usr/local/bin';
-/** Go programs and libraries need `/tmp`, which upstream's base images also have. */
-const withTmp = { tmp: 0o1777 } as const;
-const OWNER_OF_NOTHING = '65535:65535';
+const FIREWALL_COMMANDS = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
 
-function controlPlane(role: ImageRole & BinaryName): ImageDefinition {
-  return { role, files: { [`${PROGRAMS}/${role}`]: role }, directories: withTmp, entrypoint: [role] };
+/** The users and directories of gcr.io/distroless/static. */
+const distroless = {
+  directories: { tmp: 0o1777 },
+  texts: {
+    'etc/passwd': 'root:x:0:0:root:/root:/sbin/nologin\nnobody:x:65534:65534:nobody:/nonexistent:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n',
+    'etc/group': 'root:x:0:\nnobody:x:65534:\nnonroot:x:65532:\n',
+  },
+} as const;
+
+/** The base with its shell, in which every iptables command is a link to the wrapper at `path`. */
+function withWrapper(path: string): Pick<ImageDefinition, 'base' | 'texts' | 'links'> {
+  return {
+    base: 'image-base',
+    texts: { [path]: readFileSync(assetPath('iptables-wrapper', 'iptables-wrapper.sh'), 'utf8') },
+    links: Object.fromEntries(FIREWALL_COMMANDS.map((name) => [`usr/sbin/${name}`, `/${path}`])),
+  };
 }
 
-const pause: ImageDefinition = { role: 'pause', files: { pause: 'pause' }, entrypoint: ['/pause'], user: OWNER_OF_NOTHING };
+function ofKubernetes(role: ImageRole & BinaryName): ImageDefinition {
+  return { role, files: { [`${PROGRAMS}/${role}`]: role, 'go-runner': 'kube-log-runner' }, entrypoint: ['/go-runner'] };
+}
+
+const pause: ImageDefinition = { role: 'pause', files: { pause: 'pause' }, entrypoint: ['/pause'], user: '65535:65535' };
 
 const etcd: ImageDefinition = {
+  ...distroless,
   role: 'etcd',
   files: { [`${PROGRAMS}/etcd`]: 'etcd', [`${PROGRAMS}/etcdctl`]: 'etcdctl', [`${PROGRAMS}/etcdutl`]: 'etcdutl' },
-  directories: withTmp,
-  entrypoint: ['etcd'],
+  directories: { ...distroless.directories, 'var/etcd': 0o755, 'var/lib/etcd': 0o755 },
+  command: [`/${PROGRAMS}/etcd`],
+  workingDirectory: '/var/lib/etcd/',
 };
 
-/** Runs only until kubeadm upgrades etcd, so it needs none of the tools. */
-const etcdBridge: ImageDefinition = { role: 'etcd-bridge', files: { [`${PROGRAMS}/etcd`]: 'etcd-bridge' }, directories: withTmp, entrypoint: ['etcd'] };
+const controlPlaneImages: readonly ImageDefinition[] = [
+  pause,
+  { ...distroless, ...ofKubernetes('kube-apiserver'), bindsLowPorts: `${PROGRAMS}/kube-apiserver` },
+  { ...distroless, ...ofKubernetes('kube-controller-manager') },
+  { ...distroless, ...ofKubernetes('kube-scheduler') },
+  etcd,
+];
 
-const kubeProxy: ImageDefinition = { role: 'kube-proxy', base: 'image-base', files: { [`${PROGRAMS}/kube-proxy`]: 'kube-proxy' }, entrypoint: ['kube-proxy'] };
+const nodeImages = (): readonly ImageDefinition[] => [
+  pause,
+  { ...withWrapper('usr/sbin/iptables-wrapper'), ...ofKubernetes('kube-proxy'), without: ['usr/sbin/conntrack'] },
+  { ...withWrapper('iptables-wrapper'), role: 'flannel', files: { 'opt/bin/flanneld': 'flanneld' }, entrypoint: ['/opt/bin/flanneld'] },
+  { role: 'flannel-cni-plugin', base: 'image-base', files: { flannel: 'cni-flannel' }, command: ['/bin/sh'] },
+  { ...distroless, role: 'coredns', files: { coredns: 'coredns' }, bindsLowPorts: 'coredns', entrypoint: ['/coredns'], user: 'nonroot:nonroot' },
+  { ...distroless, role: 'metrics-server', files: { 'metrics-server': 'metrics-server' }, entrypoint: ['/metrics-server'], user: '65534' },
+  { role: 'agnhost', base: 'image-base', files: { agnhost: 'agnhost' }, directories: { uploads: 0o755 }, entrypoint: ['/agnhost'], command: ['pause'] },
+];
 
-const flannel: ImageDefinition = { role: 'flannel', base: 'image-base', files: { 'opt/bin/flanneld': 'flanneld' }, entrypoint: ['/opt/bin/flanneld'] };
-
-/** Uses the same base as flannel, because the manifest copies the plugin with `cp`. Hosts store that layer only once. */
-const flannelCniPlugin: ImageDefinition = { role: 'flannel-cni-plugin', base: 'image-base', files: { flannel: 'cni-flannel' }, entrypoint: ['/flannel'] };
-
-const kubeRouter: ImageDefinition = {
+const kubeRouter = (): ImageDefinition => ({
+  ...withWrapper('iptables-wrapper'),
   role: 'kube-router',
-  base: 'image-base',
   tools: 'image-ipset',
   files: { [`${PROGRAMS}/kube-router`]: 'kube-router' },
+  directories: { root: 0o700 },
   entrypoint: [`/${PROGRAMS}/kube-router`],
+  workingDirectory: '/root',
+});
+
+/** pause is in two archives, because a worker gets only one of them. */
+const imagesByArchive: Readonly<Record<ImageArchiveName, () => readonly ImageDefinition[]>> = {
+  'images-control-plane': () => controlPlaneImages,
+  'images-node': nodeImages,
+  'images-policy': () => [kubeRouter()],
+  // Runs only until kubeadm upgrades etcd, so it needs none of the tools.
+  'images-etcd-bridge': () => [{ ...etcd, role: 'etcd-bridge', files: { [`${PROGRAMS}/etcd`]: 'etcd-bridge' } }],
 };
 
-const coredns: ImageDefinition = { role: 'coredns', files: { coredns: 'coredns' }, directories: withTmp, entrypoint: ['/coredns'] };
+export const archiveNames = Object.keys(imagesByArchive) as readonly ImageArchiveName[];
 
-const metricsServer: ImageDefinition = { role: 'metrics-server', files: { 'metrics-server': 'metrics-server' }, directories: withTmp, entrypoint: ['/metrics-server'] };
+/** The images of an archive, as source `go` assembles them for this release. */
+export function archiveImages(name: ImageArchiveName, { imageSet }: Release): readonly ImageDefinition[] {
+  return imageSet === 'assembled-1' ? firstArchiveImages[name] : imagesByArchive[name]();
+}
 
-const agnhost: ImageDefinition = { role: 'agnhost', files: { agnhost: 'agnhost' }, directories: { ...withTmp, uploads: 0o755 }, entrypoint: ['/agnhost'], command: ['pause'] };
+/** The full names of the images in an archive. */
+export function imageNamesIn(name: ImageArchiveName, release: Release): readonly string[] {
+  return archiveImages(name, release).map(({ role }) => release.images[role]);
+}
 
-/** The images of each archive. pause is in both, because a worker gets only one archive. */
-export const archiveImages: Readonly<Record<ImageArchiveName, readonly ImageDefinition[]>> = {
-  'images-control-plane': [pause, controlPlane('kube-apiserver'), controlPlane('kube-controller-manager'), controlPlane('kube-scheduler'), etcd],
-  'images-node': [pause, kubeProxy, flannel, flannelCniPlugin, coredns, metricsServer, agnhost],
-  'images-policy': [kubeRouter],
-  'images-etcd-bridge': [etcdBridge],
-};
-
-/** The artifacts that an archive is made from. */
-export function archiveInputs(name: ImageArchiveName): readonly ArtifactName[] {
-  return [...new Set(archiveImages[name].flatMap(({ base, tools, files }) => [...Object.values(files), ...(base ? [base] : []), ...(tools ? [tools] : [])]))];
+/** The artifacts that these images are made from. */
+export function inputsOf(definitions: readonly ImageDefinition[]): readonly ArtifactName[] {
+  return [...new Set(definitions.flatMap(({ base, tools, files }) => [...Object.values(files), ...(base ? [base] : []), ...(tools ? [tools] : [])]))];
 }

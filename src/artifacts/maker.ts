@@ -1,9 +1,10 @@
+import { firstUpstreamPolicy, upstreamImages, upstreamPolicy } from '../catalogue/components.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { PollClock } from '../util/poll.ts';
 import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
-import { anyClusterArtifacts } from './artifact.ts';
+import { anyClusterArtifacts, artifactVersion } from './artifact.ts';
 import type { BuildGraph } from './build-graph.ts';
 import { buildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
@@ -42,7 +43,32 @@ export function makerGraph(maker: MakerName, release: Release, options: MakerOpt
 /** All artifacts that a source may have to provide for clusters. */
 export const deployArtifacts: readonly ArtifactName[] = [...anyClusterArtifacts, 'host-packages'];
 
-/** The release with the image names of this source. The name of an image shows what is inside. */
-export function releaseFrom(maker: MakerName, release: Release): Release {
-  return maker === 'go' ? release : { ...release, images: { ...release.images, ...release.upstreamImages } };
+/** The list of artifacts in a lock or a bundle. */
+export interface HeldArtifacts {
+  readonly source: MakerName;
+  readonly kubernetes: string;
+  readonly artifacts: readonly { readonly name: string; readonly version: string }[];
+}
+
+/**
+ * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images of kubewright 0.1.0 for this version of
+ * Kubernetes, the release keeps them, so that an update of kubewright changes nothing in a cluster.
+ */
+export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
+  const { current, first } = releasesFrom(maker, release);
+  const witness = maker === 'go' ? 'images-node' : 'images-policy';
+  if (held?.source !== maker || held.kubernetes !== release.kubernetes) return current;
+  return held.artifacts.some(({ name, version }) => name === witness && version === artifactVersion(first, witness)) ? first : current;
+}
+
+/** The release with the images that this source has today, and with those that it had in kubewright 0.1.0. */
+export function releasesFrom(maker: MakerName, release: Release): Readonly<Record<'current' | 'first', Release>> {
+  if (maker === 'go') return { current: release, first: { ...release, imageSet: 'assembled-1' } };
+  const published = ({ version, image }: typeof upstreamPolicy | typeof firstUpstreamPolicy): Release => ({
+    ...release,
+    versions: { ...release.versions, 'kube-router': version },
+    images: { ...release.images, ...upstreamImages, 'kube-router': image },
+    imageSet: 'published',
+  });
+  return { current: published(upstreamPolicy), first: published(firstUpstreamPolicy) };
 }

@@ -14,9 +14,10 @@ export interface ImageConfig {
   /** The full name with its tag. */
   readonly name: string;
   readonly architecture: string;
-  readonly entrypoint: readonly string[];
-  readonly command?: readonly string[];
-  readonly user?: string;
+  readonly entrypoint?: readonly string[] | undefined;
+  readonly command?: readonly string[] | undefined;
+  readonly user?: string | undefined;
+  readonly workingDirectory?: string | undefined;
 }
 
 export interface Image {
@@ -54,7 +55,7 @@ export async function blob(content: SizedContent, signal?: AbortSignal): Promise
 
 /** An image of layers, lowest first (OCI image specification 1.1). */
 export async function image(config: ImageConfig, layers: readonly ImageBlob[]): Promise<Image> {
-  const settings = { Entrypoint: config.entrypoint, Env: [PATH], ...(config.command && { Cmd: config.command }), ...(config.user && { User: config.user }) };
+  const settings = { Entrypoint: config.entrypoint, Env: [PATH], Cmd: config.command, User: config.user, WorkingDir: config.workingDirectory };
   const rootfs = { type: 'layers', diff_ids: layers.map(({ digest }) => digest) };
   const configBlob = await jsonBlob({ architecture: config.architecture, os: 'linux', config: settings, rootfs });
   const manifest = await jsonBlob({

@@ -41,6 +41,14 @@ it('is read by the system tar with names, modes, links and times as given', asyn
   `);
 });
 
+it('has extended attributes that the system tar reads, and counts them in its size', async () => {
+  const entries = [{ ...text('tool', 'hello'), attributes: { 'user.short': Buffer.of(0, 10, 1), 'user.long': Buffer.alloc(73, 'x') } }, text('next', '')];
+  const path = await write(entries);
+  const { stdout } = await runProgram('tar', ['--xattrs', '-tvvf', path]);
+  expect(stdout).toMatch(/tool\n +x: 3 user\.short\n +x: 73 user\.long\n.* next\n$/);
+  expect(tarContent(entries).sizeBytes).toBe((await readFile(path)).length);
+});
+
 it('gives back every content, announces its own size, and is the same bytes each time', async () => {
   const name = fc.stringMatching(/^[a-z0-9]{1,40}$/);
   const files = fc.dictionary(

@@ -7,9 +7,12 @@ export interface SizedContent {
   readonly read: () => AsyncIterable<Uint8Array>;
 }
 
+/** Extended attributes of a file, by name. */
+type Attributes = Readonly<Record<string, Uint8Array>>;
+
 /** One entry of an archive. The owner is always root and the time is always 0, so equal entries give equal bytes. */
 export type TarEntry =
-  | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: SizedContent }
+  | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: SizedContent; readonly attributes?: Attributes }
   | { readonly kind: 'directory'; readonly path: string; readonly mode: number }
   | { readonly kind: 'link'; readonly path: string; readonly target: string };
 
@@ -18,12 +21,13 @@ const NAME_BYTES = 100;
 const PREFIX_BYTES = 155;
 const MAX_SIZE = 8 * 1024 ** 3 - 1;
 const LINK_MODE = 0o777;
-const TYPE_FLAGS = { file: '0', link: '2', directory: '5' } as const;
+const TYPE_FLAGS = { file: '0', link: '2', directory: '5', attributes: 'x' } as const;
 
 /** The bytes of a POSIX ustar archive of the entries, in the order given. */
 async function* writeTar(entries: readonly TarEntry[]): AsyncIterable<Uint8Array> {
   for (const entry of entries) {
-    yield header(entry);
+    yield* attributeBlocks(entry);
+    yield header(entry, entry.kind);
     if (entry.kind !== 'file') continue;
     yield* exactly(entry.content, entry.path);
     yield Buffer.alloc(padding(entry.content.sizeBytes));
@@ -33,7 +37,7 @@ async function* writeTar(entries: readonly TarEntry[]): AsyncIterable<Uint8Array
 
 /** An archive that can be the content of another one. It gives the same bytes each time. */
 export function tarContent(entries: readonly TarEntry[]): SizedContent {
-  const sizes = entries.map((entry) => (entry.kind === 'file' ? entry.content.sizeBytes : 0));
+  const sizes = entries.map((entry) => Buffer.concat(attributeBlocks(entry)).length + (entry.kind === 'file' ? entry.content.sizeBytes : 0));
   return { sizeBytes: sizes.reduce((sum, size) => sum + BLOCK + size + padding(size), 2 * BLOCK), read: () => writeTar(entries) };
 }
 
@@ -64,8 +68,20 @@ function padding(size: number): number {
   return (BLOCK - (size % BLOCK)) % BLOCK;
 }
 
+/** A pax header that comes before the entry. Each record starts with its own length in decimal digits, which count too. */
+function attributeBlocks(entry: TarEntry): readonly Uint8Array[] {
+  if (entry.kind !== 'file' || entry.attributes === undefined) return [];
+  const records = Object.entries(entry.attributes).map(([name, value]) => {
+    const rest = Buffer.concat([Buffer.from(` SCHILY.xattr.${name}=`), value, Buffer.from('\n')]);
+    const digits = String(rest.length + String(rest.length).length).length;
+    return Buffer.concat([Buffer.from(String(rest.length + digits)), rest]);
+  });
+  const bytes = Buffer.concat(records);
+  return [header({ ...entry, content: bytesContent(bytes) }, 'attributes'), bytes, Buffer.alloc(padding(bytes.length))];
+}
+
 /** The header of POSIX.1-1988 ustar: fixed fields with octal numbers. The checksum covers the whole block, with blanks in the checksum field. */
-function header(entry: TarEntry): Uint8Array {
+function header(entry: TarEntry, type: keyof typeof TYPE_FLAGS): Uint8Array {
   const block = Buffer.alloc(BLOCK);
   const { name, prefix } = splitPath(entry.kind === 'directory' ? `${entry.path}/` : entry.path);
   const size = entry.kind === 'file' ? entry.content.sizeBytes : 0;
@@ -77,7 +93,7 @@ function header(entry: TarEntry): Uint8Array {
   block.write(octal(size, 11), 124);
   block.write(octal(0, 11), 136);
   block.write(' '.repeat(8), 148);
-  block.write(TYPE_FLAGS[entry.kind], 156);
+  block.write(TYPE_FLAGS[type], 156);
   if (entry.kind === 'link') block.write(checkedTarget(entry.target), 157);
   block.write('ustar\x0000', 257);
   block.write(octal(0, 7), 329);

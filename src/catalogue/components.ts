@@ -16,6 +16,7 @@ export const components = {
   age: '1.3.1',
   flannel: '0.28.4',
   'flannel-cni-plugin': '0.9.1',
+  // For source `go`. Source `upstream` has a newer one (`upstreamPolicy`).
   'kube-router': '2.1.0',
   'metrics-server': '0.9.0',
 } as const;
@@ -33,5 +34,10 @@ export const componentImages = {
 
 export const upstreamImages = {
   'flannel-cni-plugin': constant('ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1'),
-  'kube-router': constant('docker.io/cloudnativelabs/kube-router:v2.1.0'),
 } as const;
+
+/** Upstream's image of the policy controller. It is based on Alpine 3.24. */
+export const upstreamPolicy = { version: '2.11.1', image: constant('docker.io/cloudnativelabs/kube-router:v2.11.1') } as const;
+
+/** The one in locks and bundles of kubewright 0.1.0. Its iptables 1.8.10 does not find existing rules (kube-router issue 1676). */
+export const firstUpstreamPolicy = { version: '2.1.0', image: constant('docker.io/cloudnativelabs/kube-router:v2.1.0') } as const;

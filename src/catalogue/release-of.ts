@@ -1,6 +1,6 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import { constant, text } from '../model/scope.ts';
-import { componentImages, components, goToolchain, upstreamImages } from './components.ts';
+import { componentImages, components, goToolchain } from './components.ts';
 import type { KubeadmComponent, KubeadmTags, Minor, Release } from './release.ts';
 
 /** `v1.14.2` and `3.6.8-0`: the number after the dash counts builds of an image. */
@@ -39,7 +39,7 @@ export function releaseOf({ minor, agnhost, settings }: Minor, kubernetes: strin
       ...componentImages,
       agnhost: text`registry.k8s.io/e2e-test-images/agnhost:${agnhost}`,
     },
-    upstreamImages,
+    imageSet: 'assembled-2',
     settings,
     tags,
   };

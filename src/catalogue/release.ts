@@ -49,6 +49,9 @@ export interface Minor {
   readonly settings: KnownSettings;
 }
 
+/** Who made the images: their publishers, or source `go`. The number counts the ways in which kubewright has assembled them. */
+export type ImageSet = 'published' | 'assembled-1' | 'assembled-2';
+
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
 export interface Release extends Pick<Minor, 'minor' | 'settings'> {
   /** Full version, such as `1.36.3`. */
@@ -58,8 +61,7 @@ export interface Release extends Pick<Minor, 'minor' | 'settings'> {
   readonly versions: Readonly<Record<Component, string>>;
   /** Full image names with tags, as manifests and the container runtime use them. */
   readonly images: Readonly<Record<ImageRole, ClusterScoped<string>>>;
-  /** Upstream's names of images that have another name here, because their content differs. */
-  readonly upstreamImages: Readonly<Partial<Record<ImageRole, ClusterScoped<string>>>>;
+  readonly imageSet: ImageSet;
   /** The tags that kubeadm of this release names. */
   readonly tags: KubeadmTags;
 }

@@ -17,7 +17,7 @@ import { planEncryptionKeyRotation } from '../app/keys/plan-rotation.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
 import type { Artifact, ImageArchiveName } from '../artifacts/artifact.ts';
 import { anyClusterArtifacts, artifactVersion } from '../artifacts/artifact.ts';
-import { archiveImages } from '../artifacts/image-definitions.ts';
+import { archiveNames, imageNamesIn } from '../artifacts/image-definitions.ts';
 import { minorOf } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
 import type { RunEvent } from '../engine/events.ts';
@@ -37,13 +37,13 @@ function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> 
   return new Map(
     anyClusterArtifacts.map((name) => {
       const version = artifactVersion(release, name);
-      const images = isArchive(name) ? { images: archiveImages[name].map(({ role }) => ({ name: release.images[role], digest: `sha256:${sha256(release.images[role])}` })) } : {};
-      return [name, { name, version, path: `/artifacts/${name.replace(/^cni-/, '')}`, sha256: sha256(`${name} ${version}`), sizeBytes: name.length, ...images }];
+      const images = isArchive(name) ? { images: imageNamesIn(name, release).map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })) } : {};
+      return [name, { name, version, path: `/artifacts/${name.replace(/^cni-/, '')}`, sha256: sha256(`${name} ${version.split('+')[0]}`), sizeBytes: name.length, ...images }];
     }),
   );
 }
 
-const isArchive = (name: Artifact['name']): name is ImageArchiveName => name in archiveImages;
+const isArchive = (name: Artifact['name']): name is ImageArchiveName => archiveNames.some((archive) => archive === name);
 
 interface MadeRelease {
   readonly release: Release;

@@ -11,6 +11,7 @@ import { hostArchitecture } from '../../src/artifacts/architecture.ts';
 import { artifactVersion, clusterArtifacts } from '../../src/artifacts/artifact.ts';
 import { readIndex } from '../../src/artifacts/bundle-index.ts';
 import { listArtifacts } from '../../src/artifacts/inspect-artifacts.ts';
+import { releaseFrom } from '../../src/artifacts/maker.ts';
 import { checkIndex } from '../../src/artifacts/read-bundle.ts';
 import { findRelease } from '../../src/catalogue/catalogue.ts';
 import { readLabStates, rootfsOf } from '../../src/lab/lab-state.ts';
@@ -42,7 +43,11 @@ describe('files that kubewright 0.1.0 wrote on a workstation', () => {
     const lock = (await readLock(recorded('cluster.yaml')))!.lock!;
     expect(lock).toMatchObject({ kubernetes: '1.36.3', architecture: 'amd64', source: 'go' });
     const index = await readIndex(recorded('bundle'));
-    const artifacts = clusterArtifacts.map((name) => ({ name, version: artifactVersion(release, name), sha256: index.artifacts.find((each) => each.name === name)?.sha256 }));
+    const artifacts = clusterArtifacts.map((name) => ({
+      name,
+      version: artifactVersion(releaseFrom('go', release, lock), name),
+      sha256: index.artifacts.find((each) => each.name === name)?.sha256,
+    }));
     expect(lockDifferences(lock, { ...lock, artifacts })).toEqual([]);
     const changed = artifacts.map((artifact) => (artifact.name === 'kubelet' ? { ...artifact, sha256: '0'.repeat(64) } : artifact));
     expect(lockDifferences(lock, { ...lock, artifacts: changed })).toEqual([expect.stringMatching(/^kubelet: sha256 9206effe0ba6/)]);

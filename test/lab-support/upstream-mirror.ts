@@ -1,69 +1,66 @@
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, createReadStream, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { execFile } from 'node:child_process';
+import { createReadStream, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import { hostArchitecture } from '../../src/artifacts/architecture.ts';
-import type { Artifact, ArtifactName } from '../../src/artifacts/artifact.ts';
-import { clusterArtifacts, policyArtifacts, uploadArtifacts } from '../../src/artifacts/artifact.ts';
+import type { Artifact, ArtifactName, ImageArchiveName } from '../../src/artifacts/artifact.ts';
+import { anyClusterArtifacts } from '../../src/artifacts/artifact.ts';
+import { compressLayers } from '../../src/artifacts/compress-layers.ts';
 import { fileSha256 } from '../../src/artifacts/content-digest.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
-import { archiveImages } from '../../src/artifacts/image-definitions.ts';
+import { archiveNames, imageNamesIn } from '../../src/artifacts/image-definitions.ts';
 import { releaseFrom } from '../../src/artifacts/maker.ts';
+import type { Image } from '../../src/artifacts/oci-image.ts';
+import { descriptor, mediaTypes } from '../../src/artifacts/oci-image.ts';
+import { fileContent } from '../../src/artifacts/tar.ts';
+import type { Fault, Published, Publisher, Served } from '../../src/artifacts/testing/publisher.ts';
+import { digestOf, startPublisher } from '../../src/artifacts/testing/publisher.ts';
 import type { PublishedFile } from '../../src/artifacts/upstream/published-file.ts';
 import { publishedFiles } from '../../src/artifacts/upstream/published-file.ts';
 import { mirrorSites } from '../../src/artifacts/upstream/sites.ts';
 import type { Release } from '../../src/catalogue/release.ts';
 
-export interface UpstreamMirror {
-  readonly url: string;
+export interface UpstreamMirror extends Publisher {
   /** A file with the digests of all published files, for $KUBEWRIGHT_UPSTREAM_DIGESTS. The files were built here, so the catalogue does not know their digests. */
   readonly digests: string;
-  /** Each client that got something, with the path. */
-  readonly served: readonly { readonly from: string; readonly path: string }[];
-  close(): void;
-}
-
-interface Kept {
-  readonly path: string;
-  readonly type?: string;
-}
-
-const NEVER = new AbortController().signal;
-
-/** A mirror with the layout of upstream's servers. Its programs and images were built here from Go modules, and they run. */
-export async function startMirror(release: Release, address: string, scratch: string): Promise<UpstreamMirror> {
-  const files = new Map<string, Kept>();
-  const digests: string[] = [];
-  const artifacts = await ensureArtifacts(release, [...clusterArtifacts, ...policyArtifacts, ...uploadArtifacts], { signal: NEVER });
-  for (const file of publishedFiles(release, hostArchitecture(), mirrorSites('http://mirror'))) await publishFile(file, artifacts, { files, digests, scratch });
-  for (const archive of ['images-control-plane', 'images-node', 'images-policy'] as const)
-    publishImages(release, archive, artifactOf(artifacts, archive), { files, digests, scratch });
-  const list = join(scratch, 'digests');
-  writeFileSync(list, digests.join(''));
-  const served: { from: string; path: string }[] = [];
-  const server = createServer(({ url = '', method, socket }, response) => {
-    const { pathname } = new URL(url, 'http://mirror');
-    const kept = files.get(pathname);
-    if (kept === undefined) return void response.writeHead(404).end();
-    served.push({ from: socket.remoteAddress ?? '', path: pathname });
-    response.writeHead(200, { 'content-length': statSync(kept.path).size, 'content-type': kept.type ?? 'application/octet-stream' });
-    if (method === 'HEAD') return void response.end();
-    return void createReadStream(kept.path).pipe(response);
-  });
-  await new Promise<void>((resolve) => server.listen(0, address, resolve));
-  const close = (): void => {
-    server.close();
-    server.closeAllConnections();
-  };
-  return { url: `http://${address}:${(server.address() as AddressInfo).port}`, digests: list, served, close };
+  readonly served: readonly Served[];
 }
 
 interface Shelf {
-  readonly files: Map<string, Kept>;
+  readonly files: Map<string, Published>;
   /** Lines as sha256sum prints them. */
   readonly digests: string[];
   readonly scratch: string;
+}
+
+const NEVER = new AbortController().signal;
+/** The first requests for every second file get these faults in turn. Each costs a pause, and the tests should not wait for all files. */
+const FAULTS: readonly (readonly Fault[])[] = [['cut'], [], [503], [], ['reset'], [], ['cut', 429], [], [], [], [], []];
+
+/**
+ * A server with the layout of upstream's. Its programs and images were built here from Go modules, and they run. Its policy controller has upstream's name, but
+ * the version of source `go`. With `isShaky`, requests fail and tokens expire.
+ */
+export async function startMirror(release: Release, address: string, scratch: string, isShaky = false): Promise<UpstreamMirror> {
+  const shelf: Shelf = { files: new Map(), digests: [], scratch };
+  const files = publishedFiles(release, hostArchitecture(), mirrorSites('http://mirror'));
+  const programs = files.flatMap((file) => Object.keys(file.programs) as ArtifactName[]);
+  const artifacts = await ensureArtifacts(release, [...new Set([...anyClusterArtifacts, ...programs])], { signal: NEVER });
+  await Promise.all([publishFiles(files, artifacts, shelf), publishImages(release, artifacts, shelf)]);
+  const list = join(scratch, 'digests');
+  writeFileSync(list, shelf.digests.join(''));
+  const served: Served[] = [];
+  const paths = [...shelf.files.keys()].sort();
+  const publisher = await startPublisher({
+    address,
+    find: (path) => shelf.files.get(path),
+    faultOf: (path, earlier) => (isShaky ? FAULTS[paths.indexOf(path) % FAULTS.length]?.[earlier] : undefined),
+    onServed: (request) => void served.push(request),
+    ...(!isShaky && { requestsAToken: Infinity }),
+  });
+  return { ...publisher, digests: list, served };
 }
 
 function artifactOf(artifacts: ReadonlyMap<ArtifactName, Artifact>, name: string): Artifact {
@@ -72,58 +69,55 @@ function artifactOf(artifacts: ReadonlyMap<ArtifactName, Artifact>, name: string
   return found;
 }
 
-async function publishFile(
-  { url, sumsUrl, programs, isArchive }: PublishedFile,
-  artifacts: ReadonlyMap<ArtifactName, Artifact>,
-  { files, digests, scratch }: Shelf,
-): Promise<void> {
-  const path = join(scratch, basename(url));
-  const parts = Object.entries(programs).map(([name, member]) => ({ from: artifactOf(artifacts, name).path, member: member ?? '' }));
-  if (isArchive) archive(parts, path);
-  else copyFileSync(parts[0]?.from ?? '', path);
-  files.set(new URL(url).pathname, { path });
-  const sums = new URL(sumsUrl).pathname;
-  const list = join(scratch, `${basename(url)}.sums`);
-  const sha256 = await fileSha256(path, NEVER);
-  writeFileSync(list, `${sha256}  ${basename(url)}\n`);
-  digests.push(`${sha256}  ${new URL(url).pathname.slice(1)}\n`);
-  files.set(sums, { path: list });
+const onDisk = (path: string): Published => ({ sizeBytes: statSync(path).size, read: (start, end) => createReadStream(path, { start, end: end - 1 }) });
+const inMemory = (bytes: Uint8Array): Published => ({ sizeBytes: bytes.length, read: (start, end) => Readable.from([bytes.subarray(start, end)]) });
+
+async function publishFiles(published: readonly PublishedFile[], artifacts: ReadonlyMap<ArtifactName, Artifact>, { files, digests, scratch }: Shelf): Promise<void> {
+  for (const { url, sumsUrl, programs, isArchive } of published) {
+    const parts = Object.entries(programs).map(([name, member]) => ({ from: artifactOf(artifacts, name).path, member: member ?? '' }));
+    const path = isArchive ? await archive(parts, join(scratch, basename(url))) : (parts[0]?.from ?? '');
+    const sha256 = await fileSha256(path, NEVER);
+    files.set(new URL(url).pathname, onDisk(path));
+    files.set(new URL(sumsUrl).pathname, inMemory(Buffer.from(`${sha256}  ${basename(url)}\n`)));
+    digests.push(`${sha256}  ${new URL(url).pathname.slice(1)}\n`);
+  }
 }
 
 /** Uses the fastest level of gzip, so that the tests do not wait. */
-function archive(parts: readonly { readonly from: string; readonly member: string }[], path: string): void {
+async function archive(parts: readonly { readonly from: string; readonly member: string }[], path: string): Promise<string> {
   const root = `${path}.in`;
   for (const { from, member } of parts) {
     mkdirSync(join(root, dirname(member)), { recursive: true });
-    copyFileSync(from, join(root, member));
+    symlinkSync(from, join(root, member));
   }
-  execFileSync('tar', ['-I', 'gzip -1', '-cf', path, '-C', root, '.']);
+  await promisify(execFile)('tar', ['-I', 'gzip -1', '--dereference', '-cf', path, '-C', root, '.']);
+  return path;
 }
 
-/** Publishes images under the names that upstream uses. */
-function publishImages(release: Release, archiveName: keyof typeof archiveImages, { path }: Artifact, { files, digests, scratch }: Shelf): void {
-  const root = join(scratch, archiveName);
-  mkdirSync(root);
-  execFileSync('tar', ['-xf', path, '-C', root]);
-  const { manifests } = readJson<{
-    readonly manifests: readonly { readonly digest: string; readonly mediaType: string; readonly annotations: Readonly<Record<string, string>> }[];
-  }>(join(root, 'index.json'));
-  const blob = (digest: string): string => join(root, 'blobs', ...digest.split(':'));
-  const published = releaseFrom('upstream', release);
-  for (const { role } of archiveImages[archiveName]) {
-    const built: string = release.images[role];
-    const manifest = manifests.find(({ annotations }) => annotations['io.containerd.image.name'] === built);
-    if (manifest === undefined) throw new Error(`${path} has no ${built}`);
-    const name: string = published.images[role];
-    const at = `/${name.slice(0, name.indexOf('/'))}/v2/${name.slice(name.indexOf('/') + 1, name.lastIndexOf(':'))}`;
-    digests.push(`${manifest.digest.replace('sha256:', '')}  ${name}\n`);
-    const kept = { path: blob(manifest.digest), type: manifest.mediaType };
-    for (const reference of [manifest.digest, name.slice(name.lastIndexOf(':') + 1)]) files.set(`${at}/manifests/${reference}`, kept);
-    const { config, layers } = readJson<Record<'config', { digest: string }> & Record<'layers', readonly { digest: string }[]>>(kept.path);
-    for (const { digest } of [config, ...layers]) files.set(`${at}/blobs/${digest}`, { path: blob(digest) });
-  }
+/** Publishes images as upstream does: under its names, with compressed layers, and with a list of platforms under the tag. */
+async function publishImages(release: Release, artifacts: ReadonlyMap<ArtifactName, Artifact>, shelf: Shelf): Promise<void> {
+  const compression = async () => ({ form: 'gzip', compress: (layer: Buffer) => promisify(gzip)(layer, { level: 1 }) }) as const;
+  const publishArchive = async (name: ImageArchiveName): Promise<void> => {
+    const { path, images = [] } = artifactOf(artifacts, name);
+    const names = imageNamesIn(name, releaseFrom('upstream', release));
+    const compressed = (await compressLayers(await fileContent(path), images, compression)) ?? [];
+    for (const [index, image] of compressed.entries()) await publishImage({ ...image, name: names[index] ?? '' }, shelf);
+  };
+  await Promise.all(archiveNames.map(publishArchive));
 }
 
-function readJson<T>(path: string): T {
-  return JSON.parse(readFileSync(path, 'utf8')) as T;
+async function publishImage({ name, manifest, blobs }: Image, { files, digests, scratch }: Shelf): Promise<void> {
+  const at = `/${name.slice(0, name.indexOf('/'))}/v2/${name.slice(name.indexOf('/') + 1, name.lastIndexOf(':'))}`;
+  for (const { digest, content } of blobs) {
+    const path = join(scratch, `${basename(at)}-${digest}`);
+    for await (const bytes of content.read()) writeFileSync(path, bytes);
+    if (digest === manifest.digest) files.set(`${at}/manifests/${digest}`, { ...onDisk(path), manifest: { type: mediaTypes.manifest, digest } });
+    else files.set(`${at}/blobs/${digest}`, onDisk(path));
+  }
+  const platform = { os: 'linux', architecture: hostArchitecture() };
+  const list = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: mediaTypes.index, manifests: [{ ...descriptor(manifest, mediaTypes.manifest), platform }] }));
+  const digest = digestOf(list);
+  for (const reference of [digest, name.slice(name.lastIndexOf(':') + 1)])
+    files.set(`${at}/manifests/${reference}`, { ...inMemory(list), manifest: { type: mediaTypes.index, digest } });
+  digests.push(`${digest.replace('sha256:', '')}  ${name}\n`);
 }

@@ -20,6 +20,7 @@ import type { Architecture, ByArchitecture } from '../../catalogue/architectures
 import { architectures } from '../../catalogue/architectures.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import type { Release } from '../../catalogue/release.ts';
+import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Pull } from '../../model/cluster.ts';
 import type { ChosenMaker } from './choose-maker.ts';
@@ -61,8 +62,8 @@ export interface ArtifactSource {
 export interface SourceContext {
   readonly signal: AbortSignal;
   readonly onArtifact?: ((event: ArtifactEvent) => void) | undefined;
-  /** The source that the lock file names. */
-  readonly locked?: MakerName | undefined;
+  /** It names the source, and the images that a cluster keeps. */
+  readonly lock?: ArtifactLockJson | undefined;
   /** The source that was already chosen in this run. */
   readonly chosen?: ChosenMaker | undefined;
 }
@@ -77,9 +78,9 @@ export async function chooseSource(release: Release, wish: SourceWish | undefine
 }
 
 /** The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`. */
-export async function makerFor(release: Release, wish: MakerName | undefined, context: Pick<SourceContext, 'signal' | 'locked'>): Promise<ChosenMaker> {
+export async function makerFor(release: Release, wish: MakerName | undefined, context: Pick<SourceContext, 'signal' | 'lock'>): Promise<ChosenMaker> {
   if (wish !== undefined) return { maker: wish, why: 'selected with --source' };
-  return lockedMaker(context.locked) ?? (await chooseMaker(release, context));
+  return lockedMaker(context.lock?.source) ?? (await chooseMaker(release, context));
 }
 
 function lockedMaker(maker: MakerName | undefined): ChosenMaker | undefined {
@@ -92,9 +93,9 @@ const COST: Readonly<Record<MakerName, string>> = {
 };
 
 /** The cache. Missing artifacts are built or downloaded. */
-function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact }: SourceContext): ArtifactSource {
+function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact, lock }: SourceContext): ArtifactSource {
   const { maker } = chosen;
-  const release = releaseFrom(maker, named);
+  const release = releaseFrom(maker, named, lock);
   const graphs = new Map<Architecture, BuildGraph>();
   const graphFor = (architecture: Architecture): BuildGraph => {
     const graph = graphs.get(architecture) ?? makerGraph(maker, release, { architecture });
@@ -142,7 +143,7 @@ async function bundleSource(release: Release, directory: string, signal: AbortSi
   const all = deployArtifacts.filter((name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)));
   return {
     words: `the bundle in ${directory} (source ${index.source})`,
-    release: releaseFrom(index.source, release),
+    release: releaseFrom(index.source, release, index),
     names: all,
     packages: { from: all.includes('host-packages') ? hostPackagesOf : 'nowhere' },
     maker: index.source,

@@ -5,7 +5,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import type { ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { listGraph, verifyGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
+import type { HeldArtifacts, MakerName } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
@@ -18,7 +18,7 @@ import { suggest } from '../../spec/suggest.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 import { knownRelease, settleRelease } from '../releases/settle-release.ts';
 import type { ChosenMaker } from './choose-maker.ts';
-import { chooseMaker, makerInCache, makerWords } from './choose-maker.ts';
+import { chooseMaker, makerInCache, makerWords, releaseInCache } from './choose-maker.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 
 /** A selection of artifacts. Without names, `ensure` takes the artifacts that clusters need, and the other commands take all. */
@@ -90,14 +90,14 @@ function toJson({ name, version, state, artifact }: ArtifactState): ArtifactJson
 
 /** The build graph of the release, for the named source or an automatic choice. Reports which source it is. */
 export async function settleMaker(
-  { kubernetes = defaultVersion, source }: Pick<ArtifactChoice, 'kubernetes' | 'source'>,
+  { kubernetes = defaultVersion, source, held }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & { readonly held?: HeldArtifacts | undefined },
   { signal, onProgress }: ArtifactContext,
 ): Promise<{ readonly maker: MakerName; readonly graph: BuildGraph }> {
   const choose = async (release: Release): Promise<ChosenMaker> => (source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' });
   const settled = await settleRelease(kubernetes, choose, { signal, onProgress, onArtifact: artifactNarrator(onProgress) });
   const { release, chosen = await choose(release) } = settled;
   const { maker } = chosen;
-  const made = releaseFrom(maker, release);
+  const made = releaseFrom(maker, release, held);
   onProgress(`artifacts: ${makerWords(chosen, made)}`);
   return { maker, graph: makerGraph(maker, made) };
 }
@@ -108,7 +108,7 @@ async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactCho
   if (release === undefined)
     throw new AppError('refused', `the cache has nothing of Kubernetes ${kubernetes}`, { hint: `get it with kubewright artifacts ensure --kubernetes ${kubernetes}` });
   const maker = source ?? (await makerInCache(release)) ?? 'go';
-  return makerGraph(maker, releaseFrom(maker, release));
+  return makerGraph(maker, (await releaseInCache(maker, release)) ?? releaseFrom(maker, release));
 }
 
 function madeBy({ units }: BuildGraph): readonly ArtifactName[] {

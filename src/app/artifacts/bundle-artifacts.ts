@@ -8,6 +8,7 @@ import { writeBundle } from '../../artifacts/write-bundle.ts';
 import type { ArtifactBundleJson } from '../../contract/artifact-bundle.ts';
 import { artifactBundleJson } from '../../contract/artifact-bundle.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { lookForLock } from './artifact-lock.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { settleMaker } from './artifacts.ts';
@@ -32,8 +33,11 @@ export interface BundleChoice {
  */
 export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactBundleJson> {
   const { isLinked, isCompressed, withPackages } = choice;
-  const kubernetes = choice.file === undefined ? choice.kubernetes : (await readClusterFile(choice.file, signal)).cluster.wide.kubernetesVersion;
-  const { maker: source, graph } = await settleMaker({ kubernetes, source: choice.source }, { signal, onProgress });
+  const loaded = choice.file === undefined ? undefined : await readClusterFile(choice.file, signal);
+  const kubernetes = loaded?.cluster.wide.kubernetesVersion ?? choice.kubernetes;
+  // A bundle for a cluster file has the images that its lock names.
+  const held = loaded && (await lookForLock(loaded.path))?.lock;
+  const { maker: source, graph } = await settleMaker({ kubernetes, source: choice.source, held }, { signal, onProgress });
   const names = withPackages ? deployArtifacts : anyClusterArtifacts;
   const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
   const artifacts = names.map((name) => artifactOf(made, name));

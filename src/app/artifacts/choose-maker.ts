@@ -2,12 +2,13 @@ import { usualArchitecture } from '../../artifacts/architecture.ts';
 import { clusterArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { MakerName, MakerOptions } from '../../artifacts/maker.ts';
-import { makerGraph, makerNames, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
 import { answersForUpstream } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
 import { architectures } from '../../catalogue/architectures.ts';
+import { firstUpstreamPolicy, upstreamPolicy } from '../../catalogue/components.ts';
 import type { Release } from '../../catalogue/release.ts';
 
 export interface ChosenMaker {
@@ -33,6 +34,8 @@ export async function chooseMaker(release: Release, { signal, root, isReachable 
   return { maker: 'go', why: 'the servers of source upstream are unreachable' };
 }
 
+const OLD_POLICY = `. The lock file keeps kube-router ${firstUpstreamPolicy.version}; to get ${upstreamPolicy.version}, run kubewright artifacts lock --update`;
+
 /** Describes the source, the reason for it, and downloads that have neither a known digest nor a signature. `release` is the release as that source has it. */
 export function makerWords({ maker, why }: ChosenMaker, release: Release): string {
   if (maker === 'go') return `source go: ${why}`;
@@ -40,15 +43,21 @@ export function makerWords({ maker, why }: ChosenMaker, release: Release): strin
   const resting = restingOnTls(release, usualArchitecture(), trustHere(sitesHere()));
   const from = mirror === undefined ? '' : `; from ${mirror}`;
   const proof = 'kubewright checks digests and signatures';
-  return `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}`;
+  return `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}${release.versions['kube-router'] === firstUpstreamPolicy.version ? OLD_POLICY : ''}`;
 }
 
 /** The source whose artifacts for a cluster are all in the cache, for any architecture. */
 export async function makerInCache(release: Release, root?: string): Promise<MakerName | undefined> {
-  for (const maker of makerNames) {
+  for (const maker of makerNames) if ((await releaseInCache(maker, release, root)) !== undefined) return maker;
+  return undefined;
+}
+
+/** The release with the images of which the cache has all: today's, or those of kubewright 0.1.0. */
+export async function releaseInCache(maker: MakerName, release: Release, root?: string): Promise<Release | undefined> {
+  for (const made of Object.values(releasesFrom(maker, release))) {
     for (const architecture of architectures) {
-      const states = await listGraph(makerGraph(maker, releaseFrom(maker, release), { root, architecture }), clusterArtifacts);
-      if (states.every(({ state }) => state !== 'absent')) return maker;
+      const states = await listGraph(makerGraph(maker, made, { root, architecture }), clusterArtifacts);
+      if (states.every(({ state }) => state !== 'absent')) return made;
     }
   }
   return undefined;

@@ -1,6 +1,6 @@
 import { readArtifact } from '../../artifacts/artifact-record.ts';
 import { cacheRoot, entryPath } from '../../artifacts/cache.ts';
-import { makerGraph, makerNames, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
 import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
 import type { UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
@@ -22,7 +22,9 @@ export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date 
   const recent = (await rememberedReleases(root)).filter(({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS);
   const used = [...releases, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
   const graphs = used.flatMap((release) =>
-    makerNames.flatMap((maker) => architectures.map((architecture) => makerGraph(maker, releaseFrom(maker, release), { root, architecture }))),
+    makerNames.flatMap((maker) =>
+      Object.values(releasesFrom(maker, release)).flatMap((made) => architectures.map((architecture) => makerGraph(maker, made, { root, architecture }))),
+    ),
   );
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
   const entries = await unusedEntries(root, new Set([...ofReleases, ...(await rootfsInUse(root))]));

@@ -11,7 +11,7 @@ import { knownRelease, releaseWith, settleRelease } from './settle-release.ts';
 /** The source of the programs and images for a version of Kubernetes. Asks the kubeadm of that version, if nothing else knows what belongs to it. Throws `usage`, `bundle-unfit` and `artifact-failed`. */
 export async function sourceForVersion(version: string, wish: SourceWish | undefined, context: ReleaseContext): Promise<ArtifactSource> {
   const { lock, signal, onArtifact } = context;
-  const sourceContext = { signal, onArtifact, locked: lock?.source };
+  const sourceContext = { signal, onArtifact, lock };
   if (wish?.source === 'bundle') return chooseSource((await knownRelease(version, context)) ?? (await releaseInBundle(version, wish.directory)), wish, sourceContext);
   const { release, chosen } = await settleRelease(version, (presumed) => makerFor(presumed, wish?.source, sourceContext), context);
   return chooseSource(release, wish, { ...sourceContext, chosen });
@@ -21,7 +21,7 @@ export async function sourceForVersion(version: string, wish: SourceWish | undef
 export async function sourceToCheck(version: string, wish: SourceWish | undefined, context: ReleaseContext): Promise<ArtifactSource> {
   const presumed = presumedRelease(version);
   if (wish?.source === 'bundle' || presumed === undefined) return sourceForVersion(version, wish, context);
-  return chooseSource((await knownRelease(version, context)) ?? presumed, wish, { ...context, locked: context.lock?.source });
+  return chooseSource((await knownRelease(version, context)) ?? presumed, wish, context);
 }
 
 /** A bundle names the images for its release, which are those of its kubeadm. */

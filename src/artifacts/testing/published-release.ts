@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Release } from '../../catalogue/release.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { archiveImages } from '../image-definitions.ts';
+import { archiveNames, imageNamesIn } from '../image-definitions.ts';
 import { hostArchitecture } from '../architecture.ts';
 import type { PublishedFile } from '../upstream/published-file.ts';
 import { publishedFiles } from '../upstream/published-file.ts';
@@ -27,7 +27,7 @@ export function publish(release: Release, { files, types, sites }: UpstreamServe
     const isList = file.sumsUrl.endsWith('SHA256SUMS') || file.sumsUrl.endsWith('runc.sha256sum');
     files.set(pathOf(file.sumsUrl), Buffer.from(isBare ? sha256(bytes) : isList ? `${sha256('other')}  other\n${own}` : own));
   }
-  for (const name of new Set(Object.values(archiveImages).flatMap((list) => list.map(({ role }) => release.images[role])))) publishImage(name, { files, types });
+  for (const name of new Set(archiveNames.flatMap((archive) => imageNamesIn(archive, release)))) publishImage(name, { files, types });
 }
 
 /** Digests of everything that a server publishes, in the form of a user's list. */

@@ -21,6 +21,8 @@ export interface PublisherOptions {
   readonly find: (path: string) => Published | undefined;
   /** The fault of a request. `earlier` counts the requests for this path that passed the check of the token. */
   readonly faultOf: (path: string, earlier: number) => Fault | undefined;
+  /** The real tokens of Docker Hub last 300 s. These last for a number of requests, so that tests need not wait. Default: 3. */
+  readonly requestsAToken?: number;
   /** Called when the server starts to send a file. */
   readonly onServed: (served: Served) => void;
 }
@@ -38,8 +40,6 @@ export interface Publisher {
   close(): Promise<void>;
 }
 
-/** The real tokens of Docker Hub last 300 s. These last for a number of requests, so that tests need not wait. */
-const REQUESTS_A_TOKEN = 3;
 const WITH_TOKEN = /^\/(ghcr\.io|docker\.io)\/v2\/(.+)\/(?:manifests|blobs)\/[^/]+$/;
 /** GitHub and all three registries redirect to storage servers for large files. */
 const IN_STORAGE = /^\/github\.com\/|\/blobs\/sha256:/;
@@ -56,20 +56,22 @@ export async function startPublisher(options: PublisherOptions): Promise<Publish
     if (request.headers.authorization === undefined) send(request, response);
     else response.writeHead(400).end('Only one auth mechanism allowed');
   });
-  const tokens = new Map<string, { readonly scope: string; uses: number }>();
+  const tokens = new Map<string, { readonly scopes: readonly string[]; uses: number }>();
   const front = await listen(options.address, (request, response) => {
     const { pathname, searchParams } = urlOf(request);
     if (pathname === '/token') {
       const token = randomUUID();
-      tokens.set(`Bearer ${token}`, { scope: `${searchParams.get('service')} ${searchParams.getAll('scope').join(' ')}`, uses: 0 });
+      tokens.set(`Bearer ${token}`, { scopes: searchParams.getAll('scope').map((scope) => `${searchParams.get('service')} ${scope}`), uses: 0 });
       return void response.end(JSON.stringify({ token }));
     }
     const [, service, repository] = WITH_TOKEN.exec(pathname) ?? [];
     const scope = `repository:${repository}:pull`;
     const token = tokens.get(request.headers.authorization ?? '');
-    if (service !== undefined && (token?.scope !== `${service} ${scope}` || ++token.uses > REQUESTS_A_TOKEN)) {
+    if (service !== undefined && (token?.scopes.includes(`${service} ${scope}`) !== true || ++token.uses > (options.requestsAToken ?? 3))) {
       if (token !== undefined) note('expired');
-      return void response.writeHead(401, { 'www-authenticate': `Bearer realm="${front.url}/token",service="${service}",scope="${scope}"` }).end('{}');
+      return void response
+        .writeHead(401, { 'www-authenticate': `Bearer realm="${front.url}/token",service="${service}",scope="${scope}"${token === undefined ? '' : ',error="invalid_token"'}` })
+        .end('{}');
     }
     if (IN_STORAGE.test(pathname) && options.find(pathname) !== undefined) response.writeHead(307, { location: `${storage.url}${pathname}` }).end();
     else send(request, response);

@@ -10,7 +10,7 @@ import type { Architecture } from '../architecture.ts';
 import type { ArtifactName, ImageArchiveName, ImageRecord } from '../artifact.ts';
 import { isBinaryName } from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
-import { archiveImages } from '../image-definitions.ts';
+import { archiveNames, imageNamesIn } from '../image-definitions.ts';
 import type { Fetching } from './fetch-file.ts';
 import { fetchFile } from './fetch-file.ts';
 import type { PublishedFile } from './published-file.ts';
@@ -32,7 +32,7 @@ export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'> {
 /** The units of a release that are downloaded from upstream, in the order in which machines need them. */
 export function upstreamUnits(release: Release, architecture: Architecture, from: UpstreamPlace): readonly BuildUnit[] {
   const files = publishedFiles(release, architecture, publicSites).map((file) => fileUnit(file, from));
-  const archives = (Object.keys(archiveImages) as ImageArchiveName[]).map((name) => imagesUnit(name, release, from));
+  const archives = archiveNames.map((name) => imagesUnit(name, release, from));
   return [...files, ...archives];
 }
 
@@ -83,7 +83,7 @@ async function makePrograms(file: PublishedFile, path: string, from: UpstreamPla
 }
 
 function imagesUnit(name: ImageArchiveName, release: Release, from: UpstreamPlace): BuildUnit {
-  const images = archiveImages[name].map(({ role }) => release.images[role]);
+  const images = imageNamesIn(name, release);
   return {
     lane: `upstream-${name}`,
     outputs: [name],
