@@ -17,10 +17,10 @@ RUN := @
 endif
 unexport MAKEFLAGS
 
-.PHONY: help setup demo test-changed test-fast test soak soak-list bench build generate format lint clean
+.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list bench build generate format lint clean
 
 help: ## print this list
-	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 setup: ## install missing npm packages and Debian packages
 	$(RUN)scripts/setup.sh
@@ -36,6 +36,9 @@ test-fast: ## run lint, types, layers, dead code, and tests without lab machines
 
 test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
 	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts test
+
+test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
+	$(RUN)scripts/setup.sh && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 
 soak: ## run long tests and measurements, for hours; continues where the last run stopped
 	$(RUN)scripts/setup.sh && $(TSX) scripts/soak.ts $(SINCE_FLAG)

@@ -5,7 +5,10 @@ import { etcdBridgeArtifacts, uploadArtifacts } from '../../src/artifacts/artifa
 import { readIndex } from '../../src/artifacts/bundle-index.ts';
 import { artifactLockSchema } from '../../src/contract/artifact-lock.ts';
 import { pollUntil } from '../../src/util/poll.ts';
-import { kubewright } from '../lab-support/kubewright.ts';
+import { FROM_PUBLISHERS } from '../lab-support/downloading-workstation.ts';
+import { kubewright, mustKubewright, start } from '../lab-support/kubewright.ts';
+import { cachedKubectl } from '../lab-support/operator-kubectl.ts';
+import { readmeCommands } from '../lab-support/readme-commands.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { etcdMembers } from '../lab-support/etcd.ts';
 import { nodesOf, podsOf } from '../lab-support/cluster-objects.ts';
@@ -73,14 +76,34 @@ describe('apply on bare machines', () => {
     expect(members.map(({ name, peerURLs, isLearner }) => ({ name, peerURLs, isLearner }))).toEqual(expected);
   });
 
-  it('is made from a bundle, whose bytes are written down beside the cluster file', async () => {
+  it('shows its nodes with the last command of the README', async () => {
+    const cluster = sharedCluster();
+    const { stdout } = await start(await cachedKubectl(cluster.directory), readmeCommands().kubectl, { cwd: cluster.directory }).ended;
+    expect([...stdout.matchAll(/^(\S+) +Ready /gm)].map(([, name]) => name)).toEqual(cluster.machines.map(({ name }) => name));
+  });
+
+  it('is downloaded, because the servers answer', () => {
+    expect(sharedFile(sharedCluster(), 'planErrors')).toMatch(/source upstream: its servers are reachable[^]*kubelet: downloading: /);
+  });
+
+  it.skipIf(FROM_PUBLISHERS)('is downloaded despite every kind of fault', () => {
+    const cluster = sharedCluster();
+    expect(Object.keys(cluster.faults).sort()).toEqual(['429', '503', 'cut', 'expired', 'reset']);
+    expect(sharedFile(cluster, 'planErrors')).toContain('answered with status 503; next attempt in');
+  });
+
+  it('has the same bytes as a bundle of its files, and they are written down next to the cluster file', async () => {
     const { clusterFile, directory } = sharedCluster();
+    const bundle = join(directory, 'bundle');
+    await mustKubewright(['artifacts', 'bundle', '-o', bundle, '-f', clusterFile, '--link', '--no-packages']);
     const lock = artifactLockSchema.parse(JSON.parse(await readFile(clusterFile.replace(/yaml$/, 'lock'), 'utf8')));
-    const { artifacts } = await readIndex(join(directory, 'bundle'));
+    const { artifacts } = await readIndex(bundle);
     const locked = lock.artifacts.map(({ name, sha256 }) => `${name} ${sha256}`);
-    // These machines have the packages already, only an upgrade needs another etcd, and this cluster uploads no snapshots.
-    const unused: readonly string[] = ['host-packages', ...etcdBridgeArtifacts, ...uploadArtifacts];
+    // Only an upgrade needs another etcd, and this cluster uploads no snapshots.
+    const unused: readonly string[] = [...etcdBridgeArtifacts, ...uploadArtifacts];
+    expect(lock.source).toBe('upstream');
     expect(locked).toEqual(artifacts.filter(({ name }) => !unused.includes(name)).map(({ name, sha256 }) => `${name} ${sha256}`));
+    expect((await kubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code'])).exitCode).toBe(0);
   });
 
   it('leaves no bootstrap token', async () => {

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { collectText } from './on-machine.ts';
 
 /** The checkout. */
@@ -44,7 +45,15 @@ export function start(program: string, args: readonly string[], { cwd, env, onLi
 
 /** Starts kubewright as a user would. */
 export function startKubewright(args: readonly string[], options: RunOptions = {}): Running {
-  return start(BIN, args, options);
+  return start(BIN, args, { ...options, env: { ...environmentFor(args, options), ...options.env } });
+}
+
+/** A directory with cluster files may have this file, with environment variables for all commands that use them. */
+export const ENVIRONMENT_FILE = 'environment.json';
+
+function environmentFor(args: readonly string[], { cwd = ROOT }: RunOptions): Readonly<Record<string, string>> {
+  const path = join(args.includes('-f') ? dirname(args[args.indexOf('-f') + 1] ?? '') : cwd, ENVIRONMENT_FILE);
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>) : {};
 }
 
 /** Runs kubewright to its end, also if it fails. */

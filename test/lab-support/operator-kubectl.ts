@@ -1,4 +1,4 @@
-import { mustKubewright, start } from './kubewright.ts';
+import { ROOT, mustKubewright, start } from './kubewright.ts';
 import type { Ended } from './kubewright.ts';
 
 /** kubectl on the workstation, with a kubeconfig from kubewright. */
@@ -9,9 +9,9 @@ export interface OperatorKubectl {
   readonly server?: string;
 }
 
-/** The kubectl in the artifact cache. */
-export async function cachedKubectl(): Promise<string> {
-  const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json', 'kubectl']);
+/** The kubectl in the artifact cache, or in the cache for the cluster files in `cwd`. */
+export async function cachedKubectl(cwd: string = ROOT): Promise<string> {
+  const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json', 'kubectl'], { cwd });
   const { artifacts } = JSON.parse(stdout) as { readonly artifacts: readonly { readonly path?: string }[] };
   const path = artifacts[0]?.path;
   if (path === undefined) throw new Error('the artifact cache has no kubectl');

@@ -20,12 +20,14 @@ export interface SharedCluster {
   readonly applyExitCode: number | null;
   /** Remote commands of the deployment, by address. */
   readonly roundTrips: Readonly<Record<string, number>>;
+  /** How often each fault of the local server happened during the downloads. */
+  readonly faults: Readonly<Record<string, number>>;
   /** A bootstrap token of the deployment, if one was seen. */
   readonly token: string | undefined;
 }
 
 /** Names of files in the cluster's directory. */
-export const SHARED_FILES = { events: 'apply.jsonl', errors: 'apply.err', seenArguments: 'arguments.txt', record: 'cluster.json' } as const;
+export const SHARED_FILES = { events: 'apply.jsonl', errors: 'apply.err', planErrors: 'plan.err', seenArguments: 'arguments.txt', record: 'cluster.json' } as const;
 
 /** Names a directory. Lab and cluster then stay after the tests, and the next run uses them. This helps while you work on a test. */
 export const KEPT_IN = process.env['KUBEWRIGHT_TEST_KEEP'];
@@ -52,8 +54,8 @@ export function sharedCluster(): SharedCluster {
   return cluster;
 }
 
-export async function operatorOf({ kubeconfig }: SharedCluster): Promise<OperatorKubectl> {
-  return { program: await cachedKubectl(), kubeconfig };
+export async function operatorOf({ kubeconfig, directory }: SharedCluster): Promise<OperatorKubectl> {
+  return { program: await cachedKubectl(directory), kubeconfig };
 }
 
 export function sharedFile({ directory }: SharedCluster, file: keyof typeof SHARED_FILES): string {

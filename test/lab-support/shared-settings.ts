@@ -37,8 +37,8 @@ const ownSettings = (address: string): object => ({
   etcd: { extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` } },
 });
 
-/** Writes the shared cluster's file, and next to it, once, the password that it refers to. */
-export async function writeSharedClusterFile(path: string, machines: readonly Machine[]): Promise<void> {
+/** Writes the shared cluster's file, and next to it, once, the password that it refers to. `spec` replaces the lab's own keys. */
+export async function writeSharedClusterFile(path: string, machines: readonly Machine[], spec: object = {}): Promise<void> {
   const password = join(dirname(path), PASSWORD_FILE);
   if (!existsSync(password)) writeFileSync(password, `${randomBytes(24).toString('hex')}\n`, { mode: 0o600 });
   const address = machines.find(({ name }) => name === SET_APART.controlPlane)?.address ?? '';
@@ -47,7 +47,7 @@ export async function writeSharedClusterFile(path: string, machines: readonly Ma
     [SET_APART.worker]: { kubelet: { config: { maxPods: OWN_MAX_PODS } } },
     [BY_SUDO]: { ssh: { user: SUDO_USER } },
   };
-  await writeClusterFile(SHARED_LAB.name, path, ofNode, FOR_ALL);
+  await writeClusterFile(SHARED_LAB.name, path, ofNode, { ...spec, ...FOR_ALL });
 }
 
 /** The password that the shared cluster's file refers to. */

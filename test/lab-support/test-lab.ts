@@ -156,6 +156,7 @@ export async function readClusterFile(lab: string): Promise<ClusterFile> {
 /** Writes the lab's cluster file with additional settings for single nodes and for all. */
 export async function writeClusterFile(lab: string, path: string, ofNode: Readonly<Record<string, object>> = {}, ofAll: object = {}): Promise<void> {
   const file = await readClusterFile(lab);
-  const nodes = file.spec.nodes.map((node) => ({ ...node, ...ofNode[String(node['name'])] }));
-  await writeFile(path, stringify({ ...file, spec: { ...file.spec, ...ofAll, nodes } }));
+  const spec = { ...file.spec, ...ofAll };
+  const nodes = spec.nodes.map((node) => ({ ...node, ...ofNode[String(node['name'])] }));
+  await writeFile(path, stringify({ ...file, spec: { ...spec, nodes } }));
 }
