@@ -22,17 +22,17 @@ unexport MAKEFLAGS
 help: ## print this list
 	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-setup: ## install missing npm packages and Debian packages
-	$(RUN)scripts/setup.sh
+setup: ## install the npm packages, which is all that bin/kubewright needs
+	$(RUN)scripts/setup.sh npm
 
 demo: ## create and verify a cluster of three control planes and a worker on this machine (Linux, root)
-	$(RUN)scripts/setup.sh && $(TSX) scripts/demo.ts
+	$(RUN)scripts/setup.sh lab && $(TSX) scripts/demo.ts
 
 test-changed: ## check what differs from main, or from SINCE=COMMIT: types, lint, format and the nearest tests
 	$(RUN)scripts/setup.sh willing && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
 
 test-fast: ## run lint, types, layers, dead code, and tests without lab machines
-	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts fast
+	$(RUN)scripts/setup.sh willing tests && $(TSX) scripts/run-checks.ts fast
 
 test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
 	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts test

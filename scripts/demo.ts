@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { AppError } from '../src/errors/app-error.ts';
 import { runProgram } from '../src/process/run-program.ts';
+import { demoSource } from './demo-source.ts';
 
 const LAB = 'demo';
 const DIRECTORY = 'demo';
@@ -27,8 +28,10 @@ try {
 
 async function demo(): Promise<void> {
   await mkdir(DIRECTORY, { recursive: true });
-  // Both run at the same time: one builds, the other downloads.
-  await Promise.all([show('artifacts', 'ensure', '--source', 'go'), raiseLab()]);
+  const { maker, words } = await demoSource({ signal: new AbortController().signal });
+  console.log(`demo: ${words}`);
+  if (maker === 'go') await run('scripts/setup.sh', ['build']);
+  await Promise.all([show('artifacts', 'ensure', '--source', maker), raiseLab()]);
   // The lock is made again with each cluster file, because an updated checkout builds other programs.
   await rm(LOCK_FILE, { force: true });
   await writeFile(CLUSTER_FILE, await answer('lab', 'cluster-file', '--name', LAB));
@@ -36,7 +39,7 @@ async function demo(): Promise<void> {
   await show('apply', '-f', CLUSTER_FILE, '--yes', '--no-verify');
   await show('verify', '-f', CLUSTER_FILE);
   await show('kubeconfig', '-f', CLUSTER_FILE, '--out', KUBECONFIG);
-  await linkKubectl();
+  await linkKubectl(maker);
   const spare = await controlPlaneBeside(await readFile(KUBECONFIG, 'utf8'));
   for (const what of ['nodes', 'pods']) await run(KUBECTL, ['get', what, '--all-namespaces', '-o', 'wide']);
   console.log(
@@ -87,8 +90,8 @@ async function listMachines(): Promise<readonly LabMachine[]> {
 }
 
 /** Creates a short command for the kubectl in the cache, with the demo's kubeconfig. */
-async function linkKubectl(): Promise<void> {
-  const { artifacts } = JSON.parse(await answer('artifacts', 'list', '-o', 'json', 'kubectl')) as { readonly artifacts: readonly { readonly path?: string }[] };
+async function linkKubectl(maker: string): Promise<void> {
+  const { artifacts } = JSON.parse(await answer('artifacts', 'list', '--source', maker, '-o', 'json', 'kubectl')) as { readonly artifacts: readonly { readonly path?: string }[] };
   await writeFile(KUBECTL, `#!/bin/sh\nexec '${artifacts[0]?.path ?? 'kubectl'}' --kubeconfig '${join(process.cwd(), KUBECONFIG)}' "$@"\n`);
   await chmod(KUBECTL, 0o755);
 }

@@ -1,11 +1,14 @@
 #!/bin/sh
 # Installs what this checkout needs. Does nothing if nothing is missing.
-#   setup.sh           npm packages, and the Debian packages of host-packages.txt. Exits with 1 if they cannot be installed
-#   setup.sh willing   the same, but continues without Debian packages that cannot be installed
-#   setup.sh npm       npm packages only
+#   setup.sh npm             npm packages only
+#   setup.sh PURPOSE...      also the Debian packages for these purposes in host-packages.txt. Exits with 1 if apt cannot install them
+#   setup.sh                 for all purposes
+#   setup.sh willing ...     continues without Debian packages that cannot be installed
 set -eu
 cd "$(dirname "$0")/.."
-mode="${1:-all}"
+is_willing=false
+if [ "${1:-}" = willing ]; then is_willing=true; shift; fi
+purposes="${*:-$(sed -n 's/^\[\(.*\)\]$/\1/p' scripts/host-packages.txt | tr '\n' ' ')}"
 
 say() { echo "setup: $*"; }
 
@@ -24,17 +27,24 @@ npm_packages() {
   touch "$installed"
 }
 
+wanted_packages() {
+  awk -v wanted=" $purposes " '
+    { sub(/#.*/, "") }
+    /^\[/ { is_wanted = index(wanted, " " substr($1, 2, length($1) - 2) " "); next }
+    is_wanted && NF > 0 && !seen[$1]++ { printf " %s", $1 }' scripts/host-packages.txt
+}
+
 missing_packages() {
-  sed 's/#.*//' scripts/host-packages.txt | while read -r package; do
-    [ -n "$package" ] || continue
+  for package in $(wanted_packages); do
     [ "$(dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || printf ' %s' "$package"
   done
 }
 
 host_packages() {
-  if ! command -v dpkg-query >/dev/null 2>&1; then
-    say "this is not Debian: install the equivalents of scripts/host-packages.txt yourself"
-    return 1
+  # Each command checks for the programs that it needs, so other systems can continue.
+  if ! command -v dpkg-query >/dev/null 2>&1 || ! command -v apt-get >/dev/null 2>&1; then
+    say "this system has no apt. If a command lacks a program, install the equivalents of these Debian packages:$(wanted_packages)"
+    return 0
   fi
   missing="$(missing_packages)"
   [ -n "$missing" ] || return 0
@@ -55,9 +65,12 @@ check_go() {
 
 check_node
 npm_packages
-[ "$mode" != npm ] || exit 0
+if [ "$purposes" = npm ]; then
+  command -v ssh >/dev/null 2>&1 || say "ssh is not installed; kubewright needs OpenSSH's client to reach nodes"
+  exit 0
+fi
 if ! host_packages; then
-  [ "$mode" = willing ] || exit 1
+  $is_willing || exit 1
   say "continuing without them. Commands that need them will report it"
 fi
-check_go
+case " $purposes " in *" build "*) check_go ;; esac

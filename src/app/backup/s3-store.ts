@@ -49,7 +49,7 @@ async function library(): Promise<{ readonly S3mini: typeof S3mini }> {
   try {
     return await import('s3mini');
   } catch (cause) {
-    throw new AppError('program-missing', 'the npm package s3mini is not installed', { hint: 'run make setup in the checkout of kubewright', cause });
+    throw new AppError('program-missing', 'the npm package s3mini is not installed', { hint: 'install kubewright again, or run make setup in its checkout', cause });
   }
 }
 

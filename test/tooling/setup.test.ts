@@ -1,0 +1,68 @@
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { runProgram } from '../../src/process/run-program.ts';
+import { scratchDirectory } from '../lab-support/scratch-directory.ts';
+
+const root = join(import.meta.dirname, '../..');
+const BASIC_PROGRAMS = ['sh', 'make', 'dirname', 'sed', 'awk', 'tr', 'touch', 'env'];
+const LAB = ['systemd-container', 'mmdebstrap', 'uidmap'];
+const COMPILERS = ['gcc', 'libc6-dev', 'pkg-config', 'libseccomp-dev'];
+
+describe('make on a new machine', () => {
+  const scratch = scratchDirectory();
+
+  /** Runs the real Makefile and setup.sh. Installers and the scripts of the targets only write their arguments down. */
+  async function make(target: string, system: 'Debian' | 'without dpkg') {
+    const checkout = mkdtempSync(join(scratch, 'checkout-'));
+    const [bin, trace] = [join(checkout, 'path'), join(checkout, 'trace')];
+    const program = (path: string, text: string): void => {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+    };
+    const traced = (name: string): string => `echo "${name} $*" >> '${trace}'`;
+    mkdirSync(join(checkout, 'scripts'));
+    for (const path of ['Makefile', 'scripts/setup.sh', 'scripts/host-packages.txt']) copyFileSync(join(root, path), join(checkout, path));
+    program(join(checkout, 'node_modules/.bin/tsx'), traced('tsx'));
+    program(join(bin, 'npm'), traced('npm'));
+    program(join(bin, 'node'), 'exit 0');
+    program(join(bin, 'id'), 'echo 0');
+    if (system === 'Debian') {
+      program(join(bin, 'dpkg-query'), 'exit 1');
+      program(join(bin, 'apt-get'), traced('apt-get'));
+    }
+    for (const name of BASIC_PROGRAMS) symlinkSync(execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(), join(bin, name));
+    const { exitCode, stdout } = await runProgram('make', [target], { cwd: checkout, env: { PATH: bin, MAKEFLAGS: undefined, MAKELEVEL: undefined }, expect: 'any' });
+    const lines = readFileSync(trace, 'utf8').trimEnd().split('\n');
+    const installed = lines.flatMap((line) => line.split('--no-install-recommends ')[1]?.split(' ') ?? []);
+    return { exitCode, stdout, ran: lines.map((line) => line.split(' ')[0]), installed };
+  }
+
+  it.each(['Debian', 'without dpkg'] as const)('setup installs only the npm packages: %s', async (system) => {
+    expect(await make('setup', system)).toMatchObject({ exitCode: 0, ran: ['npm'] });
+  });
+
+  it('demo installs the lab, and no compiler before it knows that it builds', async () => {
+    const { installed } = await make('demo', 'Debian');
+    expect(installed).toEqual(expect.arrayContaining(LAB));
+    expect(installed.filter((name) => COMPILERS.includes(name))).toEqual([]);
+  });
+
+  it('demo continues on another Linux, and names the packages', async () => {
+    const { exitCode, ran, stdout } = await make('demo', 'without dpkg');
+    expect({ exitCode, ran }).toEqual({ exitCode: 0, ran: ['npm', 'tsx'] });
+    expect(stdout).toContain('systemd-container');
+  });
+
+  it('test-fast installs neither the lab nor compilers', async () => {
+    const { installed } = await make('test-fast', 'Debian');
+    expect(installed).toContain('openssl');
+    expect(installed.filter((name) => [...LAB, ...COMPILERS].includes(name))).toEqual([]);
+  });
+
+  it('test installs every package of the list, once', async () => {
+    const listed = readFileSync(join(root, 'scripts/host-packages.txt'), 'utf8').match(/^[a-z]\S*/gm);
+    expect((await make('test', 'Debian')).installed).toEqual([...new Set(listed)]);
+  });
+});
