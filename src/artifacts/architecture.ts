@@ -4,6 +4,18 @@ import { AppError } from '../errors/app-error.ts';
 
 export type { Architecture };
 
+/** The system and the processor that a program is for, with Go's names. */
+export interface Platform {
+  readonly os: 'linux' | 'darwin';
+  readonly architecture: Architecture;
+}
+
+/** Undefined if nobody publishes programs for the workstation. */
+export function workstationPlatform(): Platform | undefined {
+  const [os, architecture] = [process.platform, architectureNamed(process.arch)];
+  return (os === 'linux' || os === 'darwin') && architecture !== undefined ? { os, architecture } : undefined;
+}
+
 /** The architecture of the workstation, which lab machines share. */
 export function hostArchitecture(): Architecture {
   const found = architectureNamed(process.arch);
@@ -11,7 +23,12 @@ export function hostArchitecture(): Architecture {
   throw new AppError('artifact-failed', `kubewright has no programs for the processor architecture ${process.arch}`, { hint: 'use an amd64 or arm64 machine for this command' });
 }
 
+/** The architecture of the nodes whose programs also run on the workstation. Undefined if there is none, as on macOS. */
+export function nativeArchitecture(): Architecture | undefined {
+  return process.platform === 'linux' ? architectureNamed(process.arch) : undefined;
+}
+
 /** The architecture for commands that look at no node and name none. The processor of a Mac says nothing about its user's servers. */
 export function usualArchitecture(): Architecture {
-  return (process.platform === 'linux' ? architectureNamed(process.arch) : undefined) ?? 'amd64';
+  return nativeArchitecture() ?? 'amd64';
 }

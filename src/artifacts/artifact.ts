@@ -112,6 +112,9 @@ export const onlyForControlPlanes: readonly ArtifactName[] = [...controlPlaneArt
 /** Everything that the machines of any cluster can get. */
 export const anyClusterArtifacts: readonly ArtifactName[] = [...clusterArtifacts, ...optionalArtifacts];
 
+/** The workstation runs them to check a backup. */
+export const etcdPrograms = ['etcd', 'etcdctl', 'etcdutl'] as const satisfies readonly BinaryName[];
+
 const CNI_PREFIX = 'cni-';
 
 export function isBinaryName(name: ArtifactName): name is BinaryName {

@@ -1,7 +1,7 @@
 import type { Release } from '../catalogue/release.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture, Platform } from './architecture.ts';
 import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { artifactVersion } from './artifact.ts';
@@ -32,7 +32,7 @@ export function buildGraph(
   release: Release,
   root: string = cacheRoot(),
   units: readonly BuildUnit[] = buildUnits(release),
-  architecture: Architecture = usualArchitecture(),
+  { os, architecture }: Platform = { os: 'linux', architecture: usualArchitecture() },
 ): BuildGraph {
   const byOutput = new Map(units.flatMap((unit) => unit.outputs.map((name) => [name, unit] as const)));
   const ids = new Map<ArtifactName, string>();
@@ -47,7 +47,7 @@ export function buildGraph(
     if (known !== undefined) return known;
     const unit = unitOf(name);
     const digest = sha256(canonicalJson({ recipe: unit.recipe(name), inputs: unit.inputs.map(entryId) })).slice(0, DIGEST_CHARACTERS);
-    const id = `${name}-${artifactVersion(release, name)}-linux-${architecture}-${digest}`;
+    const id = `${name}-${artifactVersion(release, name)}-${os}-${architecture}-${digest}`;
     ids.set(name, id);
     return id;
   };

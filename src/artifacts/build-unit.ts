@@ -98,9 +98,9 @@ const pauseUnit: BuildUnit = {
   inputs: [],
   tools: ['gcc', 'libc'],
   recipe: () => sha256(readFileSync(pauseSource())),
-  make: async ({ release, outputs, signal, onProgress }) => {
+  make: async ({ release, architecture, outputs, signal, onProgress }) => {
     onProgress('building', 'pause.c');
-    for (const output of outputs.values()) await buildPause({ version: release.versions.pause, output, signal });
+    for (const output of outputs.values()) await buildPause({ version: release.versions.pause, architecture, output, signal });
   },
 };
 

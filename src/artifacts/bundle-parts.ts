@@ -1,11 +1,11 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Architecture } from '../catalogue/architectures.ts';
+import type { Architecture, ByArchitecture } from '../catalogue/architectures.ts';
 import { architectureNamed, architectures } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { BundleIndex } from './bundle-index.ts';
-import { INDEX_FILE, readIndex } from './bundle-index.ts';
+import { INDEX_FILE, parseIndex, readIndex } from './bundle-index.ts';
 import type { BundleUse } from './read-bundle.ts';
 import { checkIndex } from './read-bundle.ts';
 
@@ -22,7 +22,7 @@ export type BundleParts = readonly [BundlePart, ...BundlePart[]];
 export async function readParts(directory: string, use: BundleUse): Promise<BundleParts> {
   const first = await readPart(directory, use);
   const others: BundlePart[] = [];
-  for (const architecture of architectures) {
+  for (const architecture of architectures.filter((each) => each !== first.architecture)) {
     const folder = join(directory, architecture);
     if ((await stat(join(folder, INDEX_FILE)).catch(allowMissing)) === undefined) continue;
     const part = await readPart(folder, use);
@@ -32,6 +32,15 @@ export async function readParts(directory: string, use: BundleUse): Promise<Bund
     others.push(part);
   }
   return [first, ...others];
+}
+
+/** The folders for the wanted architectures, and for those that the bundle already has. Those keep their places. */
+export async function partFolders(directory: string, wanted: readonly Architecture[]): Promise<ByArchitecture<string>> {
+  // `writeBundle` reports folders that cannot be read.
+  const texts = await Promise.all(['.', ...architectures].map((folder) => readFile(join(directory, folder, INDEX_FILE), 'utf8').catch(() => '')));
+  const [first, ...others] = texts.map((text) => architectureNamed(parseIndex(text)?.architecture ?? ''));
+  const all = new Set([first, ...wanted.filter((each) => !others.includes(each)), ...wanted, ...others].filter((each) => each !== undefined));
+  return new Map([...all].map((architecture, place) => [architecture, place === 0 ? directory : join(directory, architecture)]));
 }
 
 /** Throws `bundle-unfit` if the bundle has nothing for this architecture. */

@@ -111,10 +111,10 @@ async function makeAndPublish(draft: string, absent: readonly string[], { root, 
     for (const dir of [scratch, ...dirs.values()]) await mkdir(dir, { recursive: true });
     await request.make({ dirs, scratch, signal });
     signal.throwIfAborted();
-    await runProgram('sync', process.platform === 'linux' ? ['-f', draft] : []);
+    await syncDraft(draft, [...dirs.values()]);
     await mkdir(join(root, 'entries'), { recursive: true });
     for (const [id, dir] of dirs) await rename(dir, entryPath(root, id));
-    await syncDirectory(join(root, 'entries'));
+    await syncPath(join(root, 'entries'));
   } finally {
     // Child processes of an aborted program may continue to write for a moment.
     await discard(join(root, BIN), draft);
@@ -155,8 +155,14 @@ async function namesIn(dir: string): Promise<readonly string[]> {
   });
 }
 
-async function syncDirectory(dir: string): Promise<void> {
-  const handle = await open(dir, 'r');
+/** Only the `sync` of Linux can limit itself to one filesystem. It is faster for the many files of a lab's root. */
+async function syncDraft(draft: string, dirs: readonly string[]): Promise<void> {
+  if (process.platform === 'linux') return void (await runProgram('sync', ['-f', draft]));
+  for (const dir of dirs) for (const name of ['.', ...(await readdir(dir, { recursive: true }))]) await syncPath(join(dir, name));
+}
+
+async function syncPath(path: string): Promise<void> {
+  const handle = await open(path, 'r');
   try {
     await handle.sync();
   } finally {

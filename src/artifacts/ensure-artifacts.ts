@@ -67,9 +67,7 @@ export function startGraph(graph: BuildGraph, names: readonly ArtifactName[], op
 async function startAll(run: Run, names: readonly ArtifactName[]): Promise<ReadonlyMap<ArtifactName, Promise<Artifact>>> {
   const { ready, missing } = await survey(run, names);
   const promises = new Map<ArtifactName, Promise<Artifact>>([...ready].map(([name, artifact]) => [name, Promise.resolve(artifact)]));
-  const pending = run.graph.units.filter((unit) => unit.outputs.some((name) => missing.has(name)));
-  await requireTools([...new Set(pending.flatMap(({ tools }) => tools))]);
-  for (const unit of pending) {
+  for (const unit of await unitsToMake(run.graph, missing)) {
     const wanted = unit.outputs.filter((name) => missing.has(name));
     const made = makeUnit(run, { unit, wanted, inputs: new Map(unit.inputs.map((name) => [name, promised(promises, name)])) });
     for (const name of wanted)
@@ -82,9 +80,24 @@ async function startAll(run: Run, names: readonly ArtifactName[]): Promise<Reado
   return promises;
 }
 
+/** Throws `program-missing` if the workstation cannot make those of these artifacts that the cache lacks. Makes nothing. */
+export async function requireToolsFor(graph: BuildGraph, names: readonly ArtifactName[]): Promise<void> {
+  const { missing } = await survey({ graph, report: () => undefined }, names);
+  await unitsToMake(graph, missing);
+}
+
+/** Throws `program-missing` if the workstation lacks a tool of one of them. */
+async function unitsToMake({ units, architecture }: BuildGraph, missing: ReadonlySet<ArtifactName>): Promise<readonly BuildUnit[]> {
+  const pending = units.filter((unit) => unit.outputs.some((name) => missing.has(name)));
+  const isOnlyForBundles = pending.every(({ tools, outputs }) => tools.length === 0 || outputs.includes('host-packages'));
+  const otherwise = isOnlyForBundles ? 'make the bundle with --no-packages' : 'use --source upstream';
+  await requireTools([...new Set(pending.flatMap(({ tools }) => tools))], architecture, otherwise);
+  return pending;
+}
+
 /** Finds out what is in the cache and what must be made. It looks for inputs only if something must be made from them. */
 async function survey(
-  { graph, report }: Run,
+  { graph, report }: Pick<Run, 'graph' | 'report'>,
   names: readonly ArtifactName[],
 ): Promise<{ readonly ready: ReadonlyMap<ArtifactName, Artifact>; readonly missing: ReadonlySet<ArtifactName> }> {
   const ready = new Map<ArtifactName, Artifact>();

@@ -4,6 +4,7 @@ import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
 import type { BinaryName } from './artifact.ts';
 import type { Architecture } from './architecture.ts';
+import { cgoVariables } from './cross-build.ts';
 import type { GoModule, ModuleVersion } from './go-module.ts';
 
 export interface GoBuild {
@@ -151,6 +152,7 @@ export function goVariables({ module, architecture, toolchain }: Pick<GoBuild, '
     GOAMD64: 'v1',
     GOARM64: 'v8.0',
     CGO_ENABLED: module.cgo ? '1' : '0',
+    ...(module.cgo && cgoVariables(architecture)),
   };
 }
 

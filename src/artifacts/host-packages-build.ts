@@ -9,6 +9,7 @@ import type { Architecture } from './architecture.ts';
 import { fileSha256 } from './content-digest.ts';
 import type { TarEntry } from './tar.ts';
 import { bytesContent, fileContent, tarContent } from './tar.ts';
+import { unpackingFor } from './cross-build.ts';
 
 export interface HostPackagesBuild {
   readonly architecture: Architecture;
@@ -34,8 +35,7 @@ export async function buildHostPackages({ architecture, output, scratch, signal,
   await mkdir(found, { recursive: true });
   const options = [
     // In an empty directory, apt downloads all packages.
-    '--variant=extract',
-    `--architectures=${architecture}`,
+    ...unpackingFor(architecture),
     '--skip=output/dev,cleanup',
     '--format=null',
     `--include=${hostPackages.join(',')}`,

@@ -1,6 +1,7 @@
 import { runProgram } from '../process/run-program.ts';
 import type { Architecture } from './architecture.ts';
 import { imageBaseSuite } from './artifact.ts';
+import { unpackingFor } from './cross-build.ts';
 
 export interface ImageBaseBuild {
   readonly architecture: Architecture;
@@ -41,8 +42,7 @@ export async function buildImageBase({ architecture, output, scratch, signal, on
   ];
   const hook = ['cd "$1"', ...removal, ...links].join(' && ');
   const options = [
-    '--variant=extract',
-    `--architectures=${architecture}`,
+    ...unpackingFor(architecture),
     '--skip=output/dev',
     '--format=tar',
     `--include=${packages.join(',')}`,

@@ -7,6 +7,7 @@ import { imageBaseSuite } from './artifact.ts';
 import type { ImageBaseBuild } from './image-base-build.ts';
 import { fileContent, tarContent } from './tar.ts';
 import type { TarEntry } from './tar.ts';
+import { unpackingFor } from './cross-build.ts';
 
 /** The files from Debian's packages that are in the layer. The C library and libmnl are in the image base. */
 const files = [
@@ -27,8 +28,7 @@ export async function buildIpsetLayer({ architecture, output, scratch, signal, o
   await mkdir(found);
   const copies = files.map(({ from }, index) => `cp -L "$1"/${from} "$KW_FOUND/${index}"`);
   const options = [
-    '--variant=extract',
-    `--architectures=${architecture}`,
+    ...unpackingFor(architecture),
     '--skip=output/dev,cleanup',
     '--format=null',
     `--include=${ipsetLayerRecipe.packages.join(',')}`,

@@ -2,7 +2,7 @@ import { firstUpstreamPolicy, upstreamImages, upstreamPolicy } from '../catalogu
 import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { PollClock } from '../util/poll.ts';
-import { usualArchitecture } from './architecture.ts';
+import { usualArchitecture, workstationPlatform } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { anyClusterArtifacts, artifactVersion } from './artifact.ts';
 import type { BuildGraph } from './build-graph.ts';
@@ -10,10 +10,11 @@ import { buildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
 import { cacheRoot } from './cache.ts';
 import type { UpstreamSites } from './upstream/sites.ts';
-import { sitesHere } from './upstream/sites.ts';
+import { publicSites, sitesHere } from './upstream/sites.ts';
 import type { Trust } from './upstream/trust.ts';
 import { trustHere } from './upstream/trust.ts';
-import { upstreamUnits } from './upstream/upstream-units.ts';
+import { publishedEtcd } from './upstream/published-file.ts';
+import { fileUnit, upstreamUnits } from './upstream/upstream-units.ts';
 
 /** Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files. A bundle contains artifacts from one of them. */
 export type MakerName = 'go' | 'upstream';
@@ -36,8 +37,18 @@ export interface MakerOptions {
 /** How the source makes the artifacts of a release. Get `release` from `releaseFrom` first. */
 export function makerGraph(maker: MakerName, release: Release, options: MakerOptions = {}): BuildGraph {
   const { root = cacheRoot(), architecture = usualArchitecture(), sites = sitesHere(), trust, clock } = options;
-  if (maker === 'go') return buildGraph(release, root, buildUnits(release), architecture);
-  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }), hostPackagesUnit], architecture);
+  const platform = { os: 'linux', architecture } as const;
+  if (maker === 'go') return buildGraph(release, root, buildUnits(release), platform);
+  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }), hostPackagesUnit], platform);
+}
+
+/** How the source makes programs that run on the workstation. On macOS, these are only etcd's, from upstream. Undefined if it has none. */
+export function workstationGraph(maker: MakerName, release: Release, options: Omit<MakerOptions, 'architecture'> = {}): BuildGraph | undefined {
+  const platform = workstationPlatform();
+  if (platform?.os === 'linux') return makerGraph(maker, release, { ...options, architecture: platform.architecture });
+  if (platform === undefined || maker === 'go') return undefined;
+  const { root = cacheRoot(), sites = sitesHere(), trust = trustHere(sites, root), clock } = options;
+  return buildGraph(release, root, [fileUnit(publishedEtcd(release.versions.etcd, platform, publicSites), { sites, trust, root, clock })], platform);
 }
 
 /** All artifacts that a source may have to provide for clusters. */

@@ -19,7 +19,7 @@ export interface UnusedEntry {
 const BLOCK_BYTES = 512;
 
 /** Pattern for the ids of the entries that this version makes. */
-const OWN_ID = new RegExp(`^(?:lab-rootfs-[a-z][a-z0-9.-]*|[a-z0-9][A-Za-z0-9._+-]*-linux-(?:${architectures.join('|')}))-[0-9a-f]{12}$`);
+const OWN_ID = new RegExp(`^(?:lab-rootfs-[a-z][a-z0-9.-]*|[a-z0-9][A-Za-z0-9._+-]*-(?:linux|darwin)-(?:${architectures.join('|')}))-[0-9a-f]{12}$`);
 
 /** Entries in the cache at `root` that kubewright made and that are not in `keep`, sorted by id. All other files there must stay. */
 export async function unusedEntries(root: string, keep: ReadonlySet<string>): Promise<readonly UnusedEntry[]> {

@@ -1,6 +1,7 @@
 import { copyFile, link, mkdir, readFile, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { devNull } from 'node:os';
 import { dirname, join } from 'node:path';
+import { architectures } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { Artifact } from './artifact.ts';
@@ -50,7 +51,7 @@ export async function writeBundle(order: BundleOrder, { signal, onProgress }: Bu
 /** Removes an index with other content first. Until the folder is complete again, it is not a bundle. */
 async function beginIn(directory: string, wanted: BundleIndex, isCompressed: boolean): Promise<void> {
   const names = await namesIn(directory);
-  const strange = names.find((name) => ![FILES, INDEX_FILE, SUMS_FILE].includes(name.replace(NEW, '')));
+  const strange = names.find((name) => ![FILES, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
   if (strange !== undefined)
     throw new AppError('local-file', `${directory} contains ${strange}, which is not part of a bundle; nothing was written`, { hint: 'name an empty or new directory' });
   const found = names.includes(INDEX_FILE) ? parseIndex(await readFile(join(directory, INDEX_FILE), 'utf8')) : undefined;

@@ -3,6 +3,7 @@ import { API_VERSION, headerOf } from './header.ts';
 
 const artifact = z.strictObject({
   name: z.string(),
+  architecture: z.string().optional().describe('only with --arch'),
   version: z.string(),
   state: z.enum(['ready', 'missing', 'damaged']),
   sha256: z.string().optional(),

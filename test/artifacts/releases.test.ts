@@ -1,6 +1,9 @@
+import { readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { askKubeadm } from '../../src/app/releases/kubeadm-tags.ts';
+import { askKubeadm, tagsInConstants } from '../../src/app/releases/kubeadm-tags.ts';
 import type { BinaryName } from '../../src/artifacts/artifact.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { listArtifacts } from '../../src/artifacts/inspect-artifacts.ts';
@@ -65,6 +68,12 @@ describe.each(tried)('the catalogue against the programs of Kubernetes $version'
     it('kubewright finds the recorded tags in the answer of kubeadm', async () => {
       const { kubeadm } = Object.fromEntries(await ensureArtifacts(release, ['kubeadm'], { signal: new AbortController().signal }));
       expect(await askKubeadm(kubeadm?.path ?? '', release.kubernetes, new AbortController().signal)).toEqual(release.tags);
+    });
+
+    it('kubewright finds the same tags in the source code of kubeadm', async () => {
+      const found = await runProgram('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${release.kubernetes}`], { cwd: tmpdir() });
+      const { Dir } = JSON.parse(found.stdout) as { readonly Dir: string };
+      expect(tagsInConstants(await readFile(join(Dir, 'cmd/kubeadm/app/constants/constants.go'), 'utf8'), release.kubernetes)).toEqual(release.tags);
     });
 
     it('the images are those that kubeadm names', () => {

@@ -1,7 +1,7 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts, artifactVersion, clusterArtifacts } from '../../artifacts/artifact.ts';
-import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
+import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { MakerName } from '../../artifacts/maker.ts';
 import type { BuildGraph } from '../../artifacts/build-graph.ts';
@@ -125,7 +125,11 @@ function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact, 
     recipeOf: (name, architecture) => recipeOf(graphFor(architecture), name),
     cost: COST[maker],
     countMissing: async (wanted) => [...(await inTurn(wanted, countAbsent)).values()].reduce((sum, absent) => sum + absent, 0),
-    obtain: (wanted) => inTurn(wanted, obtainFor),
+    obtain: async (wanted) => {
+      // A missing cross compiler must not show only after the build for the first architecture.
+      if (wanted.size > 1) await inTurn(wanted, (architecture, names) => requireToolsFor(graphFor(architecture), names));
+      return inTurn(wanted, obtainFor);
+    },
   };
 }
 

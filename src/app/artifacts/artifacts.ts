@@ -2,12 +2,13 @@ import type { ArtifactName } from '../../artifacts/artifact.ts';
 import { allArtifacts, anyClusterArtifacts } from '../../artifacts/artifact.ts';
 import type { BuildGraph } from '../../artifacts/build-graph.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
-import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
+import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import type { ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { listGraph, verifyGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { HeldArtifacts, MakerName } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import type { ArtifactJson, ArtifactListJson } from '../../contract/artifact-list.ts';
@@ -28,6 +29,8 @@ export interface ArtifactChoice {
   readonly kubernetes?: string | undefined;
   /** Default: chosen automatically. */
   readonly source?: MakerName | undefined;
+  /** Default: `usualArchitecture()`. */
+  readonly architectures?: readonly Architecture[] | undefined;
 }
 
 /** Contents of the cache. */
@@ -46,11 +49,25 @@ export interface ArtifactContext {
 
 /** Gets missing artifacts, and returns the list of the requested ones. */
 export async function obtainArtifacts(choice: ArtifactChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactListJson> {
-  const { graph } = await settleMaker(choice, { signal, onProgress });
-  const names = namesOf(choice.names, anyClusterArtifacts, graph);
-  const artifacts = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
-  await packAhead(artifacts.values(), { root: graph.root, signal });
-  return artifactListJson((await listGraph(graph, names)).map(toJson));
+  const made = await settleMaker(choice, { signal, onProgress });
+  const names = namesOf(choice.names, anyClusterArtifacts, made.graph);
+  for (const graph of graphsFor(made, choice.architectures)) await requireToolsFor(graph, names);
+  const { json } = await surveyOf(choice, made, async (graph) => {
+    const artifacts = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
+    await packAhead(artifacts.values(), { root: graph.root, signal });
+    return listGraph(graph, names);
+  });
+  return json;
+}
+
+/** A source, and its graph for the usual architecture. */
+interface SettledMaker {
+  readonly maker: MakerName;
+  readonly graph: BuildGraph;
+}
+
+function graphsFor({ maker, graph }: SettledMaker, architectures: readonly Architecture[] = [graph.architecture]): readonly BuildGraph[] {
+  return [...new Set(architectures)].map((architecture) => makerGraph(maker, graph.release, { architecture }));
 }
 
 export function artifactNames(): readonly string[] {
@@ -65,17 +82,18 @@ export async function kubernetesVersions(): Promise<readonly string[]> {
 
 /** Lists the cache from its records. */
 export async function surveyArtifacts(choice: ArtifactChoice): Promise<ArtifactSurvey> {
-  const graph = await graphInCache(choice);
-  return surveyOf(choice, await listGraph(graph, namesOf(choice.names, madeBy(graph), graph)));
+  return surveyOf(choice, await graphInCache(choice), (graph) => listGraph(graph, namesOf(choice.names, madeBy(graph), graph)));
 }
 
 /** Lists the cache after reading every file again and comparing its digest. */
 export async function examineArtifacts(choice: ArtifactChoice, { signal }: Pick<ArtifactContext, 'signal'>): Promise<ArtifactSurvey> {
-  const graph = await graphInCache(choice);
-  return surveyOf(choice, await verifyGraph(graph, namesOf(choice.names, madeBy(graph), graph), signal));
+  return surveyOf(choice, await graphInCache(choice), (graph) => verifyGraph(graph, namesOf(choice.names, madeBy(graph), graph), signal));
 }
 
-function surveyOf({ names }: ArtifactChoice, states: readonly ArtifactState[]): ArtifactSurvey {
+async function surveyOf({ names, architectures }: ArtifactChoice, made: SettledMaker, statesOf: (graph: BuildGraph) => Promise<readonly ArtifactState[]>): Promise<ArtifactSurvey> {
+  const states: (ArtifactState & Pick<ArtifactJson, 'architecture'>)[] = [];
+  for (const graph of graphsFor(made, architectures))
+    states.push(...(await statesOf(graph)).map((state) => ({ ...state, ...(architectures && { architecture: graph.architecture }) })));
   return {
     json: artifactListJson(states.map(toJson)),
     problems: states.flatMap(({ problem }) => problem ?? []),
@@ -83,16 +101,16 @@ function surveyOf({ names }: ArtifactChoice, states: readonly ArtifactState[]): 
   };
 }
 
-function toJson({ name, version, state, artifact }: ArtifactState): ArtifactJson {
+function toJson({ name, architecture, version, state, artifact }: ArtifactState & Pick<ArtifactJson, 'architecture'>): ArtifactJson {
   const file = artifact && { sha256: artifact.sha256, sizeBytes: artifact.sizeBytes, path: artifact.path };
-  return { name, version, state: state === 'absent' ? 'missing' : state, ...file };
+  return { name, ...(architecture !== undefined && { architecture }), version, state: state === 'absent' ? 'missing' : state, ...file };
 }
 
 /** The build graph of the release, for the named source or an automatic choice. Reports which source it is. */
 export async function settleMaker(
   { kubernetes = defaultVersion, source, held }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & { readonly held?: HeldArtifacts | undefined },
   { signal, onProgress }: ArtifactContext,
-): Promise<{ readonly maker: MakerName; readonly graph: BuildGraph }> {
+): Promise<SettledMaker> {
   const choose = async (release: Release): Promise<ChosenMaker> => (source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' });
   const settled = await settleRelease(kubernetes, choose, { signal, onProgress, onArtifact: artifactNarrator(onProgress) });
   const { release, chosen = await choose(release) } = settled;
@@ -103,12 +121,12 @@ export async function settleMaker(
 }
 
 /** Uses no network, because it only serves to inspect the cache. */
-async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactChoice): Promise<BuildGraph> {
+async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactChoice): Promise<SettledMaker> {
   const release = await knownRelease(kubernetes);
   if (release === undefined)
     throw new AppError('refused', `the cache has nothing of Kubernetes ${kubernetes}`, { hint: `get it with kubewright artifacts ensure --kubernetes ${kubernetes}` });
   const maker = source ?? (await makerInCache(release)) ?? 'go';
-  return makerGraph(maker, (await releaseInCache(maker, release)) ?? releaseFrom(maker, release));
+  return { maker, graph: makerGraph(maker, (await releaseInCache(maker, release)) ?? releaseFrom(maker, release)) };
 }
 
 function madeBy({ units }: BuildGraph): readonly ArtifactName[] {

@@ -1,10 +1,13 @@
 import { resolve } from 'node:path';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
-import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
+import type { BundleIndex } from '../../artifacts/bundle-index.ts';
+import { partFolders } from '../../artifacts/bundle-parts.ts';
+import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import type { MakerName } from '../../artifacts/maker.ts';
-import { deployArtifacts } from '../../artifacts/maker.ts';
+import { deployArtifacts, makerGraph } from '../../artifacts/maker.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactBundleJson } from '../../contract/artifact-bundle.ts';
 import { artifactBundleJson } from '../../contract/artifact-bundle.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -13,6 +16,7 @@ import { artifactNarrator } from './artifact-narrator.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { settleMaker } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
+import { joinParts, lockedArchitectures } from './lock-differences.ts';
 
 export interface BundleChoice {
   readonly directory: string;
@@ -21,6 +25,8 @@ export interface BundleChoice {
   readonly kubernetes?: string | undefined;
   /** Default: chosen automatically. */
   readonly source?: MakerName | undefined;
+  /** The bundle also keeps those that it has. Default: those in the lock of the cluster file, else the usual one. */
+  readonly architectures?: readonly Architecture[] | undefined;
   /** Hard links to the cache's files instead of copies. */
   readonly isLinked: boolean;
   readonly isCompressed: boolean;
@@ -37,16 +43,25 @@ export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress
   const kubernetes = loaded?.cluster.wide.kubernetesVersion ?? choice.kubernetes;
   // A bundle for a cluster file has the images that its lock names.
   const held = loaded && (await lookForLock(loaded.path))?.lock;
-  const { maker: source, graph } = await settleMaker({ kubernetes, source: choice.source, held }, { signal, onProgress });
+  const { maker: source, graph: usual } = await settleMaker({ kubernetes, source: choice.source, held }, { signal, onProgress });
   const names = withPackages ? deployArtifacts : anyClusterArtifacts;
-  const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
-  const artifacts = names.map((name) => artifactOf(made, name));
   const directory = resolve(choice.directory);
-  const order = { kubernetes: graph.release.kubernetes, architecture: graph.architecture, source, artifacts, directory, isLinked, isCompressed };
-  const index = await writeBundle(order, { signal, onProgress });
-  const listed = index.artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes }));
-  const compressedBytes = index.artifacts.reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
-  return artifactBundleJson({ directory, kubernetes: index.kubernetes, architecture: index.architecture, source, artifacts: listed, ...(isCompressed && { compressedBytes }) });
+  const folders = await partFolders(directory, choice.architectures ?? (held ? lockedArchitectures(held) : [usual.architecture]));
+  const parts = [...folders].map(([architecture, folder]) => ({ folder, graph: makerGraph(source, usual.release, { architecture }) }));
+  for (const { graph } of parts) await requireToolsFor(graph, names);
+  const indexes: BundleIndex[] = [];
+  for (const { folder, graph } of parts) {
+    const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
+    const artifacts = names.map((name) => artifactOf(made, name));
+    const order = { kubernetes: graph.release.kubernetes, architecture: graph.architecture, source, artifacts, directory: folder, isLinked, isCompressed };
+    indexes.push(await writeBundle(order, { signal, onProgress }));
+  }
+  const compressedBytes = indexes.flatMap(({ artifacts }) => artifacts).reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
+  return artifactBundleJson({ directory, kubernetes: usual.release.kubernetes, source, ...joinParts(indexes.map(listed)), ...(isCompressed && { compressedBytes }) });
+}
+
+function listed({ architecture, artifacts }: BundleIndex): Pick<ArtifactBundleJson, 'architecture' | 'artifacts'> {
+  return { architecture, artifacts: artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes })) };
 }
 
 function artifactOf(made: ReadonlyMap<ArtifactName, Artifact>, name: ArtifactName): Artifact {

@@ -1,6 +1,7 @@
+import { etcdPrograms } from '../../artifacts/artifact.ts';
 import { readArtifact } from '../../artifacts/artifact-record.ts';
 import { cacheRoot, entryPath } from '../../artifacts/cache.ts';
-import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
+import { makerGraph, makerNames, releasesFrom, workstationGraph } from '../../artifacts/maker.ts';
 import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
 import type { UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
@@ -26,8 +27,9 @@ export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date 
       Object.values(releasesFrom(maker, release)).flatMap((made) => architectures.map((architecture) => makerGraph(maker, made, { root, architecture }))),
     ),
   );
+  const ofWorkstation = used.flatMap((release) => workstationGraph('upstream', release, { root }) ?? []).flatMap(({ entryId }) => etcdPrograms.map(entryId));
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
-  const entries = await unusedEntries(root, new Set([...ofReleases, ...(await rootfsInUse(root))]));
+  const entries = await unusedEntries(root, new Set([...ofReleases, ...ofWorkstation, ...(await rootfsInUse(root))]));
   return [
     ...entries,
     ...(await unpackedCopies(root)),

@@ -1,17 +1,21 @@
+import { nativeArchitecture } from '../../artifacts/architecture.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
+import { kubeadmConstants } from '../../artifacts/kubeadm-constants.ts';
 import type { MakerName, MakerOptions } from '../../artifacts/maker.ts';
 import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
 import { publishedReleases } from '../../artifacts/published-releases.ts';
 import { isFailure } from '../../artifacts/upstream/ask-publisher.ts';
+import { sitesHere } from '../../artifacts/upstream/sites.ts';
+import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { findRelease, minorOf, minors, patchRelease, presumedRelease } from '../../catalogue/catalogue.ts';
 import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import type { ChosenMaker } from '../artifacts/choose-maker.ts';
-import { askKubeadm, asTags } from './kubeadm-tags.ts';
+import { askKubeadm, asTags, tagsInConstants } from './kubeadm-tags.ts';
 import { rememberTags, rememberedTags } from './remembered-tags.ts';
 
 export interface ReleaseContext {
@@ -38,7 +42,7 @@ export async function knownRelease(version: string, { lock, root = cacheRoot() }
 }
 
 /**
- * The release of any supported version. If nothing else knows its versions of etcd, CoreDNS and pause, its own kubeadm is asked, which must be built or downloaded first. The cache
+ * The release of any supported version. If nothing else knows its versions of etcd, CoreDNS and pause, its own kubeadm is asked, or its source code is read. The cache
  * keeps the answer. `choose` selects the source for that kubeadm.
  */
 export async function settleRelease(
@@ -46,7 +50,7 @@ export async function settleRelease(
   choose: (presumed: Release) => Promise<ChosenMaker>,
   context: ReleaseContext,
 ): Promise<{ readonly release: Release; readonly chosen?: ChosenMaker }> {
-  const { signal, onProgress, onArtifact, root = cacheRoot(), upstream = {} } = context;
+  const { signal, root = cacheRoot(), upstream = {} } = context;
   const known = await knownRelease(version, context);
   if (known !== undefined) {
     if (findRelease(version) === undefined) await rememberTags(root, version, known.tags);
@@ -54,16 +58,33 @@ export async function settleRelease(
   }
   const presumed = must(version, presumedRelease(version));
   const chosen = await choose(presumed);
-  onProgress(`asking kubeadm ${version} for its versions of etcd, CoreDNS and pause. ${COST[chosen.maker]}`);
-  const graph = makerGraph(chosen.maker, releaseFrom(chosen.maker, presumed), { root, ...upstream });
-  const made = await ensureGraph(graph, ['kubeadm'], { signal, onProgress: onArtifact }).catch(async (cause: unknown) => {
+  const findTags = nativeArchitecture() === undefined ? readTags : askTags;
+  const tags = await findTags(presumed, chosen.maker, context).catch(async (cause: unknown) => {
     if (!isFailure(cause)) throw cause;
     const offered = await publishedReleases(chosen.maker, { minors: [presumed.minor], signal, sites: upstream.sites }).catch((): readonly string[] => []);
     throw missingRelease(version, { minor: presumed.minor, maker: chosen.maker, offered, cause }) ?? cause;
   });
-  const tags = await askKubeadm(made.get('kubeadm')?.path ?? 'kubeadm', version, signal);
   await rememberTags(root, version, tags);
   return { release: releaseWith(version, tags), chosen };
+}
+
+/** Runs the kubeadm for the workstation's own processor, whatever the nodes have. */
+async function askTags(presumed: Release, maker: MakerName, { signal, onProgress, onArtifact, root, upstream }: ReleaseContext): Promise<KubeadmTags> {
+  onProgress(`asking kubeadm ${presumed.kubernetes} for its versions of etcd, CoreDNS and pause. ${COST[maker]}`);
+  const graph = makerGraph(maker, releaseFrom(maker, presumed), { root, ...upstream, architecture: nativeArchitecture() });
+  const made = await ensureGraph(graph, ['kubeadm'], { signal, onProgress: onArtifact });
+  return askKubeadm(made.get('kubeadm')?.path ?? 'kubeadm', presumed.kubernetes, signal);
+}
+
+/** For workstations on which no published kubeadm runs. */
+async function readTags({ kubernetes }: Release, maker: MakerName, { signal, onProgress, root, upstream = {} }: ReleaseContext): Promise<KubeadmTags> {
+  if (maker === 'go')
+    throw new AppError('program-missing', `source go needs Linux on amd64 or arm64, and your workstation runs ${process.platform} on ${process.arch}`, {
+      hint: 'use --source upstream, or make a bundle on Linux',
+    });
+  onProgress(`downloading the source code of Kubernetes ${kubernetes}, to read its versions of etcd, CoreDNS and pause`);
+  const { sites = sitesHere(), trust = trustHere(sites, root) } = upstream;
+  return tagsInConstants(await kubeadmConstants(kubernetes, { sites, trust, asking: { signal, onRetry: onProgress }, onUnproven: () => undefined }), kubernetes);
 }
 
 const COST = { go: 'If the cache lacks it, it is built first, which takes some minutes', upstream: 'If the cache lacks it, it is downloaded first' } as const;

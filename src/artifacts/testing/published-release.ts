@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import type { Architecture } from '../../catalogue/architectures.ts';
+import { architectures } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
@@ -15,11 +17,11 @@ const OCI = 'application/vnd.oci.image';
 const encode = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const pathOf = (url: string): string => new URL(url).pathname;
 
-/** Publishes every file and image of a release. Each has a few bytes that say what it is. */
-export function publish(release: Release, { files, types, sites }: UpstreamServer): void {
-  const names = publishedFiles(release, hostArchitecture(), sites);
+/** Publishes every file and image of a release. Each has a few bytes that say what it is. Images are for all architectures. */
+export function publish(release: Release, { files, types, sites }: UpstreamServer, architecture: Architecture = hostArchitecture()): void {
+  const names = publishedFiles(release, architecture, sites);
   for (const file of names) {
-    const bytes = file.isArchive ? madeOnce(file) : Buffer.from(`program ${basename(file.url)}`);
+    const bytes = file.isArchive ? madeOnce(file) : Buffer.from(`program ${basename(file.url)}${architecture === hostArchitecture() ? '' : ` for ${architecture}`}`);
     files.set(pathOf(file.url), bytes);
     const own = `${sha256(bytes)}  ${basename(file.url)}\n`;
     // Upstream projects use all three forms: a bare digest, a list with one digest, and a list with many.
@@ -42,17 +44,16 @@ function publishImage(name: string, { files, types }: Pick<UpstreamServer, 'file
     if (type !== undefined) types.set(`${at}/${kind}/${digestOf(bytes)}`, type);
     return { mediaType: type ?? '', digest: digestOf(bytes), size: bytes.length };
   };
-  const config = put('blobs', encode({ os: 'linux', architecture: hostArchitecture(), config: { Entrypoint: [name] } }));
-  const layers = [put('blobs', Buffer.from('a layer that many share')), put('blobs', Buffer.from(`a layer of ${name}`))];
-  const own = put('manifests', encode({ schemaVersion: 2, mediaType: `${OCI}.manifest.v1+json`, config, layers }), `${OCI}.manifest.v1+json`);
-  const other = { ...own, digest: digestOf(Buffer.from('another platform')) };
-  const list = encode({
-    schemaVersion: 2,
-    manifests: [
-      { ...other, platform: { os: 'windows', architecture: hostArchitecture() } },
-      { ...own, platform: { os: 'linux', architecture: hostArchitecture() } },
-    ],
+  const manifests = architectures.flatMap((architecture) => {
+    const config = put('blobs', encode({ os: 'linux', architecture, config: { Entrypoint: [name] } }));
+    const layers = [put('blobs', Buffer.from('a layer that many share')), put('blobs', Buffer.from(`a layer of ${name}`))];
+    const own = put('manifests', encode({ schemaVersion: 2, mediaType: `${OCI}.manifest.v1+json`, config, layers }), `${OCI}.manifest.v1+json`);
+    return [
+      { ...own, digest: digestOf(Buffer.from('another platform')), platform: { os: 'windows', architecture } },
+      { ...own, platform: { os: 'linux', architecture } },
+    ];
   });
+  const list = encode({ schemaVersion: 2, manifests });
   const tag = `${at}/manifests/${name.slice(name.lastIndexOf(':') + 1)}`;
   files.set(tag, list);
   types.set(tag, `${OCI}.index.v1+json`);
@@ -69,14 +70,19 @@ function madeOnce(file: PublishedFile): Uint8Array {
 }
 
 function archiveOf({ programs, url }: PublishedFile): Uint8Array {
+  return archiveWith(url, Object.fromEntries(Object.entries(programs).map(([name, member = '']) => [member, `program ${name} of ${basename(url)}`])));
+}
+
+/** An archive in the format of the URL, with these texts by their paths. */
+export function archiveWith(url: string, members: Readonly<Record<string, string>>): Uint8Array {
   const root = mkdtempSync(join(tmpdir(), 'published-'));
   try {
-    for (const [name, member = ''] of Object.entries(programs)) {
-      mkdirSync(join(root, 'in', dirname(member)), { recursive: true });
-      writeFileSync(join(root, 'in', member), `program ${name} of ${basename(url)}`, { mode: 0o755 });
+    for (const [member, text] of Object.entries(members)) {
+      mkdirSync(join(root, dirname(member)), { recursive: true });
+      writeFileSync(join(root, member), text, { mode: 0o755 });
     }
-    execFileSync('tar', ['-czf', join(root, 'archive'), '-C', join(root, 'in'), '.']);
-    return readFileSync(join(root, 'archive'));
+    const [program, flags] = url.endsWith('.zip') ? ['zip', '-q'] : ['tar', '-czf'];
+    return execFileSync(program, [flags, '-', ...Object.keys(members)], { cwd: root });
   } finally {
     rmSync(root, { recursive: true });
   }

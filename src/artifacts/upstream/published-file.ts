@@ -1,10 +1,12 @@
 import type { PublishedName } from '../../catalogue/published-digests.ts';
 import { publishedDigest } from '../../catalogue/published-digests.ts';
 import type { Component, Release } from '../../catalogue/release.ts';
-import type { Architecture } from '../architecture.ts';
+import type { Architecture, Platform } from '../architecture.ts';
 import type { BinaryName } from '../artifact.ts';
+import { etcdPrograms } from '../artifact.ts';
 import type { Signer } from './signature.ts';
 import type { UpstreamSites } from './sites.ts';
+import { publicSites } from './sites.ts';
 
 /** A file of a release, with its publisher's data for verifying it. */
 export interface PublishedFile {
@@ -36,8 +38,6 @@ export function publishedFiles({ versions }: Release, architecture: Architecture
   const crictl = of('kubernetes-sigs/cri-tools', versions.crictl, `crictl-v${versions.crictl}-linux-${architecture}.tar.gz`);
   const cni = of('containernetworking/plugins', versions['cni-plugins'], `cni-plugins-linux-${architecture}-v${versions['cni-plugins']}.tgz`);
   const age = of('FiloSottile/age', versions.age, `age-v${versions.age}-linux-${architecture}.tar.gz`);
-  const etcdName = `etcd-v${versions.etcd}-linux-${architecture}`;
-  const etcd = of('etcd-io/etcd', versions.etcd, `${etcdName}.tar.gz`);
   const inBin = ['containerd', 'containerd-shim-runc-v2', 'ctr'] as const;
   const kubernetes = (['kubeadm', 'kubelet', 'kubectl'] as const).map((name): PublishedFile => {
     const url = `${sites.kubernetes}/release/v${versions.kubernetes}/bin/linux/${architecture}/${name}`;
@@ -51,10 +51,29 @@ export function publishedFiles({ versions }: Release, architecture: Architecture
     { ...known('runc'), url: runc, sumsUrl: of('opencontainers/runc', versions.runc, 'runc.sha256sum'), programs: { runc: '' }, isArchive: false },
     { ...archive, ...known('crictl'), url: crictl, sumsUrl: `${crictl}.sha256`, programs: { crictl: 'crictl' } },
     { ...archive, ...known('cni-plugins'), url: cni, sumsUrl: `${cni}.sha256`, programs: Object.fromEntries(CNI_PROGRAMS.map((name) => [`cni-${name}`, name])) },
-    { ...archive, ...known('etcd'), url: etcd, sumsUrl: of('etcd-io/etcd', versions.etcd, 'SHA256SUMS'), programs: { etcdctl: `${etcdName}/etcdctl` } },
+    publishedEtcd(versions.etcd, { os: 'linux', architecture }, sites),
     // Its publisher has no list of digests. The catalogue always knows this version.
     { ...archive, ...known('age'), url: age, sumsUrl: `${age}.sha256`, programs: { age: 'age/age' } },
   ];
+}
+
+/** etcd is the only program that is also published for workstations. The catalogue has the digests for Linux only. */
+export function publishedEtcd(version: string, { os, architecture }: Platform, sites: UpstreamSites): PublishedFile {
+  const [folder, name] = [`${sites.github}/etcd-io/etcd/releases/download/v${version}`, `etcd-v${version}-${os}-${architecture}`];
+  return {
+    url: `${folder}/${name}.${os === 'linux' ? 'tar.gz' : 'zip'}`,
+    version,
+    sha256: os === 'linux' ? publishedDigest('etcd', version, architecture) : undefined,
+    sumsUrl: `${folder}/SHA256SUMS`,
+    programs: Object.fromEntries(etcdPrograms.map((program) => [program, `${name}/${program}`])),
+    isArchive: true,
+  };
+}
+
+/** The source code of Kubernetes. Its signature would not show the version, so the publisher's digest proves it. */
+export function publishedSource(version: string): PublishedFile {
+  const url = `${publicSites.kubernetes}/release/v${version}/kubernetes-src.tar.gz`;
+  return { url, version, sha256: undefined, sumsUrl: `${url}.sha256`, programs: {}, isArchive: true };
 }
 
 const DIGEST = /^[0-9a-f]{64}$/;

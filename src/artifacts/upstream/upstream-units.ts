@@ -37,7 +37,7 @@ export function upstreamUnits(release: Release, architecture: Architecture, from
 }
 
 /** A published file is the same on every mirror, so the recipe contains the publisher's URL. */
-function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
+export function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
   const outputs = Object.keys(file.programs) as ArtifactName[];
   const lane = `upstream-${basename(file.url)}`;
   return {
@@ -71,7 +71,8 @@ async function makePrograms(file: PublishedFile, path: string, from: UpstreamPla
   await fetchFile(file, path, { ...fetching, asking: { ...fetching.asking, onBytes } });
   const unpacked = join(scratch, 'unpacked');
   await mkdir(unpacked);
-  if (file.isArchive) await runProgram('tar', ['-xzf', path, '-C', unpacked, '--no-same-owner'], { signal });
+  if (file.url.endsWith('.zip')) await runProgram('unzip', ['-q', path, '-d', unpacked], { signal });
+  else if (file.isArchive) await runProgram('tar', ['-xzf', path, '-C', unpacked, '--no-same-owner'], { signal });
   for (const [name, output] of outputs) {
     const member = isBinaryName(name) ? file.programs[name] : undefined;
     if (member === undefined) throw new Error(`${file.url} has no ${name}`);

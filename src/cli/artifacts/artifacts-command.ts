@@ -3,6 +3,7 @@ import { buildCommand } from '../help/build-command.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonAliases, commonFlags, fileAliases, fileFlag, sourceFlag } from '../flags/flags.ts';
+import { archFlag } from './arch-flag.ts';
 import type { LockFlags } from './lock.ts';
 import { proposeArtifactNames, proposeKubernetesVersions } from '../completion/proposals.ts';
 import type { ArtifactFlags, PruneFlags } from './artifacts.ts';
@@ -24,8 +25,10 @@ const makerFlag = {
   source: { kind: 'enum', values: ['go', 'upstream'], optional: true, brief: 'build from Go modules, or download from upstream; by default kubewright chooses and reports it' },
 } as const;
 
+const USUAL = 'that of a Linux workstation, or amd64';
+
 const parameters = {
-  flags: { ...commonFlags, ...kubernetesFlag, ...makerFlag },
+  flags: { ...commonFlags, ...kubernetesFlag, ...makerFlag, ...archFlag(USUAL) },
   aliases: commonAliases,
   positional: { kind: 'array', parameter: { parse: String, proposeCompletions: proposeArtifactNames, placeholder: 'NAME', brief: 'an artifact from kubewright artifacts list' } },
 } as const;
@@ -64,6 +67,7 @@ const bundle = buildCommand<BundleFlags, []>({
       file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'use the Kubernetes release of this cluster file' },
       ...kubernetesFlag,
       ...makerFlag,
+      ...archFlag(`those in the lock of --file, or ${USUAL}`),
       link: {
         kind: 'boolean',
         optional: true,
@@ -82,7 +86,7 @@ const bundle = buildCommand<BundleFlags, []>({
       'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
       'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
-    usage: ['--out DIR [--file FILE | --kubernetes VERSION] [--source go|upstream] [--link] [--no-compress] [--no-packages]'],
+    usage: ['--out DIR [--file FILE | --kubernetes VERSION] [--source go|upstream] [--arch amd64,arm64] [--link] [--no-compress] [--no-packages]'],
     examples: ['kubewright artifacts bundle -o bundle', 'kubewright artifacts bundle -o bundle -f cluster.yaml', 'kubewright apply --source bundle:bundle'],
   }),
 });
@@ -93,6 +97,7 @@ const lock = buildCommand<LockFlags, []>({
     flags: {
       ...fileFlag,
       ...sourceFlag,
+      ...archFlag(`those in the lock or the bundle, or ${USUAL}`),
       update: { kind: 'boolean', optional: true, withNegated: false, brief: 'replace the digests in the file with the current ones' },
       ...commonFlags,
     },

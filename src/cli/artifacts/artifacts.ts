@@ -11,8 +11,9 @@ import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { answer, say, show } from '../terminal.ts';
+import type { ArchFlag } from './arch-flag.ts';
 
-export interface ArtifactFlags extends CommonFlags {
+export interface ArtifactFlags extends CommonFlags, ArchFlag {
   readonly kubernetes?: string;
   readonly source?: 'go' | 'upstream';
 }
@@ -23,20 +24,20 @@ export interface PruneFlags extends CommonFlags {
 
 const SHORT_DIGEST = 12;
 
-export async function ensure(this: CliContext, { kubernetes, source }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function ensure(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
   const { obtainArtifacts } = await this.verbs.artifacts();
   const onProgress = (line: string): void => say(this.terminal, line);
-  answer(this.terminal, await obtainArtifacts({ names, kubernetes, source }, { signal: this.interruption.signal, onProgress }), renderArtifacts);
+  answer(this.terminal, await obtainArtifacts({ names, kubernetes, source, architectures: arch }, { signal: this.interruption.signal, onProgress }), renderArtifacts);
 }
 
-export async function listCache(this: CliContext, { kubernetes, source }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function listCache(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
   const { surveyArtifacts } = await this.verbs.artifacts();
-  answerSurvey(this, await surveyArtifacts({ names, kubernetes, source }));
+  answerSurvey(this, await surveyArtifacts({ names, kubernetes, source, architectures: arch }));
 }
 
-export async function verifyCache(this: CliContext, { kubernetes, source }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function verifyCache(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
   const { examineArtifacts } = await this.verbs.artifacts();
-  const survey = await examineArtifacts({ names, kubernetes, source }, { signal: this.interruption.signal });
+  const survey = await examineArtifacts({ names, kubernetes, source, architectures: arch }, { signal: this.interruption.signal });
   answerSurvey(this, survey);
   if (survey.isWanting) exitWith(this, exitCodes.findings);
 }
@@ -84,8 +85,8 @@ function answerSurvey({ terminal }: CliContext, { json, problems }: ArtifactSurv
 }
 
 function renderArtifacts({ artifacts }: ArtifactListJson, paint: Paint): string {
-  const rows = artifacts.map(({ name, version, state, sha256 = '', sizeBytes }) => [
-    name,
+  const rows = artifacts.map(({ name, architecture, version, state, sha256 = '', sizeBytes }) => [
+    architecture === undefined ? name : `${name} (${architecture})`,
     version,
     state,
     sizeBytes === undefined ? '' : megabytes(sizeBytes),

@@ -4,15 +4,16 @@ import { count } from '../../util/count.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag, SourceFlag } from '../flags/flags.ts';
 import { answer, say } from '../terminal.ts';
+import type { ArchFlag } from './arch-flag.ts';
 
-export interface LockFlags extends CommonFlags, FileFlag, SourceFlag {
+export interface LockFlags extends CommonFlags, FileFlag, SourceFlag, ArchFlag {
   readonly update?: boolean;
 }
 
-export async function lock(this: CliContext, { file, source, update = false }: LockFlags): Promise<void> {
+export async function lock(this: CliContext, { file, source, arch, update = false }: LockFlags): Promise<void> {
   const { lockArtifacts } = await this.verbs.lock();
   const onProgress = (line: string): void => say(this.terminal, line);
-  const locked = await lockArtifacts({ file, source, isUpdate: update }, { signal: this.interruption.signal, onProgress });
+  const locked = await lockArtifacts({ file, source, architectures: arch, isUpdate: update }, { signal: this.interruption.signal, onProgress });
   answer(this.terminal, locked.lock, () => renderLocked(harmlessValue(locked)));
 }
 

@@ -37,11 +37,12 @@ export async function list(this: CliContext, { file, ...sudo }: CommonFlags & Fi
 
 export interface VerifyBackupFlags extends CommonFlags {
   readonly identity: string;
+  readonly source?: 'go' | 'upstream';
 }
 
-export async function verifyBackupFile(this: CliContext, { identity }: VerifyBackupFlags, path: string): Promise<void> {
+export async function verifyBackupFile(this: CliContext, { identity, source }: VerifyBackupFlags, path: string): Promise<void> {
   const { verifyBackup } = await this.verbs.backup();
-  answer(this.terminal, await verifyBackup({ path, identity, signal: this.interruption.signal, onProgress: (line) => say(this.terminal, line) }), renderCheck);
+  answer(this.terminal, await verifyBackup({ path, identity, source, signal: this.interruption.signal, onProgress: (line) => say(this.terminal, line) }), renderCheck);
 }
 
 function renderBackup({ path, sizeBytes, etcd }: BackupJson): string {
