@@ -4,6 +4,7 @@ import { markerFunctions } from '../shell/markers.ts';
 import { LEDGER_SHELL } from '../shell/ledger-shell.ts';
 import { PIDS_SHELL } from '../shell/pod-processes.ts';
 import { quote } from '../shell/quote.ts';
+import { limit } from '../shell/time-limit.ts';
 import type { Action } from './action.ts';
 import { DRIFTED_EXIT, inputName } from './kind.ts';
 import { FETCH_SHELL } from './fetch-shell.ts';
@@ -18,7 +19,7 @@ import { kindOf } from './kinds.ts';
  *   static pod.
  * - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
  * - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it. `kw_program_back LINK` undoes that within the same step.
- * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. `$kw_pause` sets the seconds between tries.
+ * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies. `$kw_pause` sets the seconds between tries.
  * - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-shell.ts`).
  * - `kw_unmount DIRECTORY`: unmounts everything below the directory.
  * - `kw_pids NAME`: see `shell/pod-processes.ts`.
@@ -72,7 +73,7 @@ kw_unmount() {
   done
 }
 kw_until() {
-  end=$(($(date +%s) + $1)); awaited=$2; shift 2
+  end=$(($(date +%s) + ${limit('$1')})); awaited=$2; shift 2
   until "$@"; do [ "$(date +%s)" -lt "$end" ] || { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
 }`;
 

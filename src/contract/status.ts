@@ -36,6 +36,7 @@ const node = z.strictObject({
   schedulable: z.boolean().nullable().describe('false for a cordoned node; null if there is no Node object, or if unknown'),
   conditions: z.array(z.string()).readonly().describe('conditions that keep pods away, such as DiskPressure'),
   reached: z.boolean().describe('whether the machine itself answered'),
+  slow: z.literal(true).optional().describe('the machine accepted the connection, but did not answer within the ten seconds of status'),
   components: z.array(component).readonly(),
   lastSnapshot: snapshot.optional().describe('the last good snapshot of etcd that this control plane took; absent if there is none'),
   lastUpload: upload.optional().describe('the last snapshot that this control plane has uploaded; absent if there is none'),

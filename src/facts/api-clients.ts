@@ -1,4 +1,5 @@
 import { OWN_API_SERVER, kubectl } from '../shell/kubectl.ts';
+import { timeFlag } from '../shell/time-limit.ts';
 import { linesOf } from './observe/sections.ts';
 
 /** Pods that may use the API: their service accounts have permissions. All others have nothing to ask. */
@@ -9,7 +10,7 @@ export interface ApiClients {
   readonly others: readonly string[];
 }
 
-const get = (template: string, ...words: readonly string[]): string => kubectl('--request-timeout=60s', 'get', '-A', ...words, '-o', `go-template=${template}`);
+const get = (template: string, ...words: readonly string[]): string => kubectl(timeFlag('--request-timeout', 60), 'get', '-A', ...words, '-o', `go-template=${template}`);
 
 /** Kubernetes gives all service accounts a few permissions to look around. Such bindings have the label. */
 const SUBJECTS = [

@@ -1,4 +1,5 @@
 import { OWN_API_SERVER, kubectl } from '../shell/kubectl.ts';
+import { timeFlag } from '../shell/time-limit.ts';
 import { linesOf } from './observe/sections.ts';
 
 /** A Secret with a service account token that never expires. */
@@ -16,7 +17,7 @@ const FIELDS =
 export const TOKEN_SECRETS_SCRIPT = [
   'set -eu',
   OWN_API_SERVER,
-  kubectl('--request-timeout=60s', 'get', 'secrets', '-A', '--field-selector=type=kubernetes.io/service-account-token', '-o', FIELDS),
+  kubectl(timeFlag('--request-timeout', 60), 'get', 'secrets', '-A', '--field-selector=type=kubernetes.io/service-account-token', '-o', FIELDS),
 ].join('\n');
 
 const LINE = /^secret\|(?<name>[a-z0-9.-]+\/[a-z0-9.-]+)\|(?<lastUsed>\d{4}-\d\d-\d\d)?/;

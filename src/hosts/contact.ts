@@ -32,6 +32,8 @@ export interface Exchange {
   readonly signal: AbortSignal;
   /** Ends standard input after the frame, and the session with the program. For programs whose processes may read it, or may write after the trailer. */
   readonly endsSession?: boolean;
+  /** Called in each try: when the request is on its way over an open connection, and when the host has started its program. */
+  readonly onStage?: (stage: 'sent' | 'begun') => void;
 }
 
 /**
@@ -42,13 +44,17 @@ async function contact(exchange: Exchange): Promise<Contact | AppError> {
   const { link, signal } = exchange;
   const nonce = newNonce();
   const call = await link.open(encodeFrame(exchange.request(nonce)), signal);
+  exchange.onStage?.('sent');
   if (exchange.endsSession === true) call.endInput();
   const parts = parse(call, nonce, link.target);
   const first = await parts.next().catch(async (error: unknown) => {
     await call[Symbol.asyncDispose]();
     throw error;
   });
-  if (!first.done) return { call, first: first.value, parts, [Symbol.asyncDispose]: () => call[Symbol.asyncDispose]() };
+  if (!first.done) {
+    exchange.onStage?.('begun');
+    return { call, first: first.value, parts, [Symbol.asyncDispose]: () => call[Symbol.asyncDispose]() };
+  }
   const failure = await failureOf(call);
   throwIfInterrupted(link.target, signal);
   if (await call.wasSessionStale()) return link.closeIdleSessions().then(() => contact(exchange));

@@ -8,6 +8,7 @@ import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
+import { scaled } from './timeout-factor.ts';
 
 /** A login shell may print something before the answer, but not more than this. */
 const HEAD_LIMIT_BYTES = 64 * 1024;
@@ -34,7 +35,7 @@ export async function downloadFile(request: Request, script: string): Promise<Do
   const { link, program, signal, timeoutMs, limitBytes, stallMs } = request;
   await link.closeIdleSessions();
   const watch = new StallWatch(stallMs);
-  watch.goesOn(timeoutMs + DIGEST_MS);
+  watch.goesOn(timeoutMs + scaled(DIGEST_MS));
   const nonce = newNonce();
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
   const call = await link.open(encodeFrame({ program, words: [nonce, secs, limitBytes], texts: [script] }), AbortSignal.any([signal, watch.signal])).catch((error: unknown) => {

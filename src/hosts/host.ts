@@ -110,12 +110,17 @@ export interface LockHolder {
  */
 export type LockAnswer = { readonly taken: true; readonly before?: number } | { readonly taken: false; readonly held: boolean; readonly holder: LockHolder };
 
-/** One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. */
+/**
+ * One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. The host multiplies every time limit by the user's factor
+ * (`timeout-factor.ts`), and gives the factor to scripts (`shell/time-limit.ts`).
+ */
 export interface Host {
   readonly target: HostTarget;
   readonly traffic: () => Traffic;
   /** Starts to connect, and does not wait for the login. The next request reports a failure. */
   readonly connectAhead?: (signal: AbortSignal) => Promise<void>;
+  /** Whether the machine has accepted the connection. A machine that has, and does not answer, is slow. */
+  readonly isConnected?: () => boolean;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
   /** Starts a run and follows it until it ends. Throws `locked` if the host has seen a higher number or another run holds the lock. */

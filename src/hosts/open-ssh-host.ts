@@ -8,6 +8,7 @@ import { attachedFrame, followFrame, startFrame } from './run-frames.ts';
 import { runJob } from './run-host.ts';
 import { closeShare, fetchFiles, openShare } from './share-host.ts';
 import type { SshLink } from './ssh-link.ts';
+import { LONGEST_TIMER_MS, scaled } from './timeout-factor.ts';
 import { uploadBlob } from './upload-host.ts';
 
 /**
@@ -15,17 +16,19 @@ import { uploadBlob } from './upload-host.ts';
  * again, and so does `run` with the same run and step.
  */
 export function openSshHost(link: SshLink, programs: HostPrograms, patience: Patience): Host {
-  const { reconnectMs, lockMs, endMs, followMs } = patience;
+  const { reconnectMs, loginMs, lockMs, endMs, followMs } = patience;
   const caller = { link, programs, stallMs: patience.stallMs };
   return {
     target: link.target,
     traffic: () => link.meter.traffic(),
     connectAhead: (signal) => link.connectAhead(signal),
-    read: (script, options) => readHost(link, programs.read, script, options),
-    run: (request, signal) => {
+    isConnected: () => link.isConnected,
+    read: (script, { signal, timeoutMs }) => readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
+    run: (given, signal) => {
+      const request = { ...given, deadlineMs: scaled(given.deadlineMs) };
       const { fence, stepId } = request;
       // Before the script starts, the host may wait equally long for the previous script to end.
-      const hungMs = 2 * request.deadlineMs + endMs;
+      const hungMs = Math.min(2 * request.deadlineMs + endMs, LONGEST_TIMER_MS);
       if (request.mode === 'attached') return runJob({ link, stepId, reconnectMs, hungMs, start: attachedFrame(programs, request), follow: undefined }, signal);
       return runJob({ link, stepId, reconnectMs, hungMs, start: startFrame(programs, request), follow: followFrame(programs, fence.runId, stepId) }, signal);
     },
@@ -34,7 +37,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     share: (request, signal) => openShare(caller, request, signal),
     unshare: (runId, signal) => closeShare(caller, runId, signal),
     fetch: (request) => fetchFiles(caller, request),
-    download: (script, options) => downloadFile({ ...options, link, program: programs.download, stallMs: patience.stallMs }, script),
+    download: (script, options) => downloadFile({ ...options, timeoutMs: scaled(options.timeoutMs), link, program: programs.download, stallMs: patience.stallMs }, script),
     lock: (holder, signal, over) => lockHost({ link, programs, signal, timeoutMs: lockMs }, holder, over),
     unlock: (fence, signal) => unlockHost({ link, programs, signal, timeoutMs: lockMs }, fence),
   };

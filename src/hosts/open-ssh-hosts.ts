@@ -9,12 +9,12 @@ import { hostPrograms } from './host-programs.ts';
 import { onlyNamedKeys } from './only-named-keys.ts';
 import { openSshHost } from './open-ssh-host.ts';
 import type { Patience } from './patience.ts';
-import { DEFAULT_PATIENCE } from './patience.ts';
+import { defaultPatience } from './patience.ts';
 import { makeSocketDirectory } from './socket-directory.ts';
-import { connectWithin } from './ssh-arguments.ts';
 import { SshLink } from './ssh-link.ts';
 import { SudoTrials } from './sudo-trials.ts';
 
+const CONNECT_SECONDS = 10;
 const MAX_CONNECTING = 16;
 /** sshd drops some logins if there are more than 10 at the same time (its default is `MaxStartups 10:30:100`). Other users may also log in to the jump host. */
 const MAX_CONNECTING_BY_JUMP = 8;
@@ -24,13 +24,13 @@ export interface OpenSshOptions {
   readonly signal: AbortSignal;
   /** Additional arguments for every ssh, such as `-p 2222`. */
   readonly sshArguments?: readonly string[];
-  /** Time within which a machine must accept the connection. */
+  /** Time within which a machine must accept the connection. The user's factor does not apply: even a slow kernel does that at once. */
   readonly connectSeconds?: number | undefined;
   /** For users other than root whose sudo asks for a password. */
   readonly sudoPassword?: string | undefined;
   /** Use the same object for all hosts of one command, if they are opened at different times. */
   readonly sudoTrials?: SudoTrials;
-  /** `DEFAULT_PATIENCE` applies to missing values. */
+  /** `defaultPatience` applies to missing values. */
   readonly patience?: Partial<Patience>;
   readonly layout?: HostLayout;
 }
@@ -42,13 +42,12 @@ export interface OpenSshHosts extends AsyncDisposable {
 
 /** Hosts for these targets. Each connects when it is first needed, and all its sessions share one connection. */
 export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOptions): OpenSshHosts {
-  const directory = makeSocketDirectory();
   const programs = hostPrograms(options.layout ?? hostLayout);
+  const directory = makeSocketDirectory();
   const connecting = limits();
-  const sshArguments = [...(options.connectSeconds === undefined ? [] : connectWithin(options.connectSeconds)), ...(options.sshArguments ?? [])];
-  const { sudoPassword, sudoTrials = new SudoTrials() } = options;
-  const patience = { ...DEFAULT_PATIENCE, ...options.patience };
-  const settings = { sudoPassword, sudoTrials, idleMs: patience.idleMs };
+  const { sshArguments = [], connectSeconds = CONNECT_SECONDS, sudoPassword, sudoTrials = new SudoTrials() } = options;
+  const patience = { ...defaultPatience(), ...options.patience };
+  const settings = { sudoPassword, sudoTrials, connectSeconds, patience };
   const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] => (knownHostsFile === undefined ? sshArguments : [...sshArguments, ...onlyNamedKeys()]);
   const links = targets.map(
     (target, index) => new SshLink(target, { ...settings, sshArguments: argumentsFor(target), connecting: connecting(target), socketPath: join(directory, String(index)) }),

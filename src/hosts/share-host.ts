@@ -8,6 +8,7 @@ import type { SshLink } from './ssh-link.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 import { StallWatch } from './stall-watch.ts';
 import { syncWord } from './programs/receive.ts';
+import { scaled } from './timeout-factor.ts';
 
 interface Caller {
   readonly link: SshLink;
@@ -48,7 +49,7 @@ export async function fetchFiles({ link, programs, stallMs }: Caller, request: F
     request: (nonce) => ({ program: programs.fetch, words: [nonce, from.address, from.port], texts: [text] }),
   });
   for await (const part of contact.parts) {
-    watch.goesOn(UNPACK_MS);
+    watch.goesOn(scaled(UNPACK_MS));
     if (part.type === 'lines')
       part.bytes
         .toString('utf8')

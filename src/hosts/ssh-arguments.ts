@@ -1,8 +1,7 @@
 import { command } from '../shell/quote.ts';
 import type { HostTarget } from './host.ts';
+import { timeoutFactor } from './timeout-factor.ts';
 
-/** For the TCP connection and the key exchange, also through jump hosts. */
-const CONNECT_SECONDS = 10;
 /** ssh closes a silent connection after `ALIVE_SECONDS * ALIVE_TRIES`. */
 const ALIVE_SECONDS = 5;
 const ALIVE_TRIES = 3;
@@ -20,8 +19,6 @@ const COMMON = [
   ...options({
     BatchMode: 'yes',
     LogLevel: 'ERROR',
-    ConnectTimeout: CONNECT_SECONDS,
-    ServerAliveInterval: ALIVE_SECONDS,
     ServerAliveCountMax: ALIVE_TRIES,
     RemoteCommand: 'none',
     PermitLocalCommand: 'no',
@@ -29,14 +26,14 @@ const COMMON = [
   }),
 ];
 
-/** Arguments that limit how long a machine may take to accept the connection. */
+/** Arguments that limit how long a machine may take to accept the connection and to send sshd's greeting, also through jump hosts. */
 export function connectWithin(seconds: number): readonly string[] {
   return options({ ConnectTimeout: seconds });
 }
 
 /** Opens the connection that all sessions share. The command returns when it is open, because `-f` moves ssh to the background after the login. */
 export function masterArguments(target: HostTarget, socketPath: string, extra: readonly string[]): readonly string[] {
-  return ['-M', '-N', '-f', ...options({ ControlPersist: PERSIST_SECONDS }), ...connection(target, socketPath, extra), '--', target.address];
+  return ['-M', '-N', '-f', ...options({ ControlPersist: PERSIST_SECONDS * timeoutFactor() }), ...connection(target, socketPath, extra), '--', target.address];
 }
 
 /** One remote command over the shared connection. */
@@ -56,7 +53,7 @@ export function manualCommand(target: HostTarget, remote = 'true'): string {
 
 function connection(target: HostTarget, socketPath: string, extra: readonly string[]): readonly string[] {
   // If an option is given twice, ssh uses the first value.
-  return [...extra, ...COMMON, ...options({ ControlPath: sshPath(socketPath) }), '-l', target.user, ...access(target)];
+  return [...extra, ...COMMON, ...options({ ServerAliveInterval: ALIVE_SECONDS * timeoutFactor(), ControlPath: sshPath(socketPath) }), '-l', target.user, ...access(target)];
 }
 
 function access(target: HostTarget): readonly string[] {

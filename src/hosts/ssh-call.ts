@@ -6,6 +6,7 @@ import type { SshEnd } from './ssh-process.ts';
 import { SSH_FAILED } from './ssh-process.ts';
 import type { SshSession } from './ssh-session.ts';
 import { sudoFailure, withoutMarks } from './sudo.ts';
+import { scaled } from './timeout-factor.ts';
 
 /** How much of the first output to keep. It explains the failure if no program of kubewright answers. */
 const HEARD_LIMIT = 4096;
@@ -98,7 +99,7 @@ export class SshCall implements AsyncDisposable {
   }
 
   #endInTime(): Promise<SshEnd | undefined> {
-    const late = new Promise<undefined>((resolve) => AbortSignal.timeout(DONE_WITHIN_MS).addEventListener('abort', () => resolve(undefined), { once: true }));
+    const late = new Promise<undefined>((resolve) => AbortSignal.timeout(scaled(DONE_WITHIN_MS)).addEventListener('abort', () => resolve(undefined), { once: true }));
     return Promise.race([this.#end.catch(() => undefined), late]);
   }
 }

@@ -1,6 +1,7 @@
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
 import { manualCommand } from './ssh-arguments.ts';
+import { moreTimeHint } from './timeout-factor.ts';
 
 interface Failure {
   readonly pattern: RegExp;
@@ -56,6 +57,12 @@ const FAILURES: readonly Failure[] = [
     words: 'refused the connection',
     passing: true,
     hint: (target) => `check that sshd runs there, and the address; ${byHand(target)}`,
+  },
+  {
+    pattern: /timed out during banner exchange|Timeout, server \S+ not responding/i,
+    words: 'did not answer in time',
+    passing: true,
+    hint: (target) => `check that the machine is on; ${moreTimeHint()}; ${byHand(target)}`,
   },
   {
     pattern: /timed out|timeout/i,
@@ -117,6 +124,11 @@ export function loginAnswered(target: HostTarget, said: readonly string[]): AppE
 /** Whether an sshd closed the connection before authentication. It may be that of the machine or of a jump host. */
 export function isDropped(stderr: string): boolean {
   return /kex_exchange_identification: |Connection (closed|reset) by (remote host|UNKNOWN|\S+) port/i.test(stderr) && !/Permission denied|Host key/i.test(stderr);
+}
+
+/** Whether the limit of ssh ended while it waited for sshd's greeting. */
+export function isGreetingLate(stderr: string): boolean {
+  return /timed out during banner exchange/i.test(stderr);
 }
 
 /** The last lines that are not empty. */

@@ -4,10 +4,10 @@ import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
 import { IdleSessions } from './idle-sessions.ts';
-import { closeArguments, masterArguments, sessionArguments } from './ssh-arguments.ts';
+import type { Patience } from './patience.ts';
+import { closeArguments, connectWithin, sessionArguments } from './ssh-arguments.ts';
 import { SshCall } from './ssh-call.ts';
-import { isDropped, sshFailure } from './ssh-failure.ts';
-import type { SshProcess } from './ssh-process.ts';
+import { SshLogin } from './ssh-login.ts';
 import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
 import { SshSession } from './ssh-session.ts';
 import { needsSudo, remoteCommand } from './sudo.ts';
@@ -16,11 +16,6 @@ import { TrafficMeter } from './traffic-meter.ts';
 
 /** The default of sshd's `MaxSessions` is 10. */
 const MAX_SESSIONS = 8;
-/** Ends a login that hangs. ssh's own `ConnectTimeout` covers only the time until the key exchange. */
-const LOGIN_DEADLINE_MS = 30_000;
-
-/** Number of tries if sshd drops a login. It does that when there are many at the same time (MaxStartups). */
-const MAX_TRIES = 4;
 
 /** The master connection either answers at once or hangs. */
 const CLOSE_DEADLINE_MS = 5000;
@@ -36,8 +31,9 @@ export interface LinkSettings {
   readonly sudoTrials: SudoTrials;
   /** Shared by hosts that are reached in the same way. It limits how many connect at the same time. */
   readonly connecting: LimitFunction;
-  /** See `Patience`. */
-  readonly idleMs: number;
+  /** Time within which the host must accept the connection. */
+  readonly connectSeconds: number;
+  readonly patience: Patience;
 }
 
 /** The connection to one host. It is opened when first needed, opened again if it is lost, and shared by all sessions. */
@@ -55,14 +51,14 @@ export class SshLink {
   readonly #first = pLimit(1);
   #isLetIn = false;
   #refusal: AppError | undefined;
-  /** The ssh process that is connecting now. */
-  #starting: SshProcess | undefined;
+  /** The login that is under way. */
+  #login: SshLogin | undefined;
   #closed = false;
 
   constructor(target: HostTarget, settings: LinkSettings) {
     this.target = target;
     this.#settings = settings;
-    this.#idle = new IdleSessions(settings.idleMs);
+    this.#idle = new IdleSessions(settings.patience.idleMs);
   }
 
   /**
@@ -87,6 +83,11 @@ export class SshLink {
   async connectAhead(signal: AbortSignal): Promise<void> {
     this.#connect(signal).catch(() => undefined);
     await new Promise((started) => setImmediate(started));
+  }
+
+  /** Whether the host has accepted the connection. The login may still be under way. */
+  get isConnected(): boolean {
+    return this.#login?.isAccepted ?? existsSync(this.#settings.socketPath);
   }
 
   /** For a caller that found an idle session dead, or that does not repeat its request. An idle session may have lost its connection. */
@@ -133,7 +134,7 @@ export class SshLink {
   }
 
   async #closeMaster(): Promise<void> {
-    if (this.#starting !== undefined) endSsh(this.#starting);
+    this.#login?.end();
     await this.#connecting?.catch(() => undefined);
     if (!existsSync(this.#settings.socketPath)) return;
     const child = spawnSsh(closeArguments(this.target, this.#settings.socketPath));
@@ -144,8 +145,8 @@ export class SshLink {
   }
 
   #startSession(): SshSession {
-    const { socketPath, sshArguments, sudoPassword } = this.#settings;
-    const child = spawnSsh(sessionArguments(this.target, socketPath, sshArguments, remoteCommand(this.target, sudoPassword !== undefined)));
+    const { socketPath, sshArguments, connectSeconds, sudoPassword } = this.#settings;
+    const child = spawnSsh(sessionArguments(this.target, socketPath, [...connectWithin(connectSeconds), ...sshArguments], remoteCommand(this.target, sudoPassword !== undefined)));
     return new SshSession(child, this.target, this.meter);
   }
 
@@ -173,18 +174,10 @@ export class SshLink {
     await unlessInterrupted(this.#connecting, this.target, signal);
   }
 
-  async #startMaster(tries = MAX_TRIES): Promise<void> {
+  async #startMaster(): Promise<void> {
     if (this.#closed) throw new AppError('interrupted', `the connection to ${this.target.name} was closed`);
-    const child = spawnSsh(masterArguments(this.target, this.#settings.socketPath, this.#settings.sshArguments));
-    child.stdin.end();
-    child.stdout.resume();
-    this.#starting = child;
-    const late = AbortSignal.timeout(LOGIN_DEADLINE_MS);
-    late.addEventListener('abort', () => endSsh(child), { once: true });
-    const { exitCode, stderr } = await sshEnd(child).finally(() => (this.#starting = undefined));
-    if (exitCode === 0) return;
-    if (tries > 1 && !late.aborted && isDropped(stderr)) return this.#startMaster(tries - 1);
-    throw sshFailure(this.target, late.aborted ? 'login timed out' : stderr);
+    this.#login = new SshLogin(this.target, { ...this.#settings, loginMs: this.#settings.patience.loginMs });
+    await this.#login.complete().finally(() => (this.#login = undefined));
   }
 }
 

@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { encodeFrame } from './frame.ts';
 import type { HostTarget } from './host.ts';
-import { KEY_LENGTH, SERVE_PROGRAM, doneMark } from './programs/serve.ts';
+import { KEY_LENGTH, doneMark, serveProgram } from './programs/serve.ts';
 import type { SshEnd, SshProcess } from './ssh-process.ts';
 import { END_GRACE_MS, SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd } from './ssh-process.ts';
 import { SUDO_ASKS, SUDO_LETS_IN, endedAfterPassword, silentSudo, sudoFailure, wrongPassword } from './sudo.ts';
 import type { SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
+import { scaled } from './timeout-factor.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
 
 /** Time for the machine to check a password, which may be stored elsewhere. */
@@ -89,7 +90,7 @@ export class SshSession {
         if (said.includes(SUDO_LETS_IN) || said.split(SUDO_ASKS).length > asks) end();
       };
       stderr.on('data', hear);
-      AbortSignal.timeout(SUDO_DEADLINE_MS).addEventListener('abort', end, { once: true });
+      AbortSignal.timeout(scaled(SUDO_DEADLINE_MS)).addEventListener('abort', end, { once: true });
       this.#end.then(end, end);
     });
   }
@@ -102,7 +103,7 @@ export class SshSession {
   /** Sends a request. Resolves with its own standard error, when its program has ended with exit code 0 or when the session has ended. */
   send(frame: Uint8Array): Promise<SshEnd> {
     if (this.isUsed) this.#stderr = '';
-    else void this.write(encodeFrame({ program: SERVE_PROGRAM, words: [this.#key] }));
+    else void this.write(encodeFrame({ program: serveProgram(), words: [this.#key] }));
     this.#requests += 1;
     this.#meter.roundTrip();
     void this.write(Buffer.concat([Buffer.from(this.#key), frame]));

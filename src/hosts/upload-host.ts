@@ -12,6 +12,7 @@ import { throwIfInterrupted } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
 import { syncWord } from './programs/receive.ts';
+import { scaled } from './timeout-factor.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 /** How often a blob may arrive corrupt and is sent again. */
@@ -159,14 +160,14 @@ function heldBytes(note: string, { blob, link }: Upload): number {
 async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, call: SshCall, { path, start, end }: Rest): Promise<boolean> {
   let left = end - start;
   const tell = (): void => onProgress?.(sent.bytes, sent.bytes + left);
-  watch.goesOn(left > 0 ? 0 : STORE_MS);
+  watch.goesOn(left > 0 ? 0 : scaled(STORE_MS));
   tell();
   for await (const chunk of chunksOf(path, start)) {
     if (signal.aborted || !call.isOpen) break;
     await call.write(chunk);
     left -= chunk.length;
     sent.bytes += chunk.length;
-    watch.goesOn(left > 0 ? 0 : STORE_MS);
+    watch.goesOn(left > 0 ? 0 : scaled(STORE_MS));
     tell();
   }
   return left === 0 || signal.aborted || !call.isOpen;

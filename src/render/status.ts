@@ -50,7 +50,7 @@ const SERVICES: readonly string[] = ['kubelet', 'containerd', 'api-proxy'];
 
 /** The state as `kubectl get nodes` shows it, then the problems of the node and its machine. */
 function stateOf(status: StatusNodeJson, isApiSeen: boolean): string {
-  const { ready, schedulable, conditions, reached, inFile } = status;
+  const { ready, schedulable, conditions, reached, slow, inFile } = status;
   const node = ready === null ? (isApiSeen ? 'not in the cluster' : 'unknown') : ready ? 'Ready' : 'NotReady';
   return [
     node,
@@ -58,7 +58,7 @@ function stateOf(status: StatusNodeJson, isApiSeen: boolean): string {
     ...conditions,
     ...(ready === null ? [] : causesOf(status)),
     ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
-    ...(reached || !inFile ? [] : ['machine unreachable']),
+    ...(reached || !inFile ? [] : [slow === true ? 'machine slow' : 'machine unreachable']),
   ].join(', ');
 }
 

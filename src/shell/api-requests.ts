@@ -1,6 +1,7 @@
 import { AUTHORITY_FILE } from './ledger-shell.ts';
 import { ADMIN_KUBECONFIG, CONTROLLER_KUBECONFIG } from './kubectl.ts';
 import { command } from './quote.ts';
+import { limit } from './time-limit.ts';
 
 /** Shorter than the time limit of commands that only look. If an API server hangs, curl can therefore report it. */
 const ANSWER_SECONDS = 8;
@@ -18,7 +19,7 @@ export const API_ACCESS = [
   'api() {',
   `  [ -s "$d/admin" ] || { echo 'there is no ${ADMIN_KUBECONFIG}' >&2; return 1; }`,
   // With curl's own user agent, the API server would indent its answers.
-  `  curl -sS -g -A kubewright --noproxy '*' --max-time ${ANSWER_SECONDS} --cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
+  `  curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} --cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
   '}',
 ].join('\n');
 

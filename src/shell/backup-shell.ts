@@ -1,6 +1,7 @@
 import { etcdctl } from './kubectl.ts';
 import { quote } from './quote.ts';
 import { ENCRYPTION_CONFIG } from './remote-paths.ts';
+import { timeFlag } from './time-limit.ts';
 
 const PKI = '/etc/kubernetes/pki';
 const API_SERVER_MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -24,7 +25,7 @@ export const MEMBER_SHELL = [
 
 /** Prints what the member has at this revision: a hash of all keys, and their number. */
 export function revisionShell(revision: number): string {
-  const long = `--command-timeout=${WHOLE_DATABASE_SECONDS}s`;
+  const long = timeFlag('--command-timeout', WHOLE_DATABASE_SECONDS);
   return [
     answerOf('hash', etcdctl(long, '-w', 'json', 'endpoint', 'hashkv', `--rev=${revision}`)),
     answerOf('keys', etcdctl(long, '-w', 'fields', 'get', '--from-key', '--count-only', `--rev=${revision}`, '')),
@@ -52,7 +53,7 @@ export function keyFilesShell(names: readonly string[]): string {
 export const DOWNLOAD_SNAPSHOT = [
   `d=$(mktemp -d) || exit 1; trap 'rm -rf "$d"' EXIT; trap 'exit 1' HUP INT TERM PIPE`,
   'ln -s "$KW_OUT" "$d/db.part" || exit 1',
-  `${etcdctl(`--command-timeout=${WHOLE_DATABASE_SECONDS}s`, 'snapshot', 'save')} "$d/db"`,
+  `${etcdctl(timeFlag('--command-timeout', WHOLE_DATABASE_SECONDS), 'snapshot', 'save')} "$d/db"`,
 ].join('\n');
 
 /** Maximum time for `DOWNLOAD_SNAPSHOT` and `revisionShell`. */

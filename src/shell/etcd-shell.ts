@@ -1,10 +1,11 @@
 import { etcdctl } from './kubectl.ts';
 import { quote } from './quote.ts';
+import { timeFlag } from './time-limit.ts';
 
 const DATA = '/var/lib/etcd';
 /** etcd copies its whole database. This takes about 5 s per GB on usual disks. */
 export const WHOLE_DATABASE_SECONDS = 600;
-const [LONG, MEBIBYTE] = [`--command-timeout=${WHOLE_DATABASE_SECONDS}s`, 1024 * 1024];
+const [LONG, MEBIBYTE] = [timeFlag('--command-timeout', WHOLE_DATABASE_SECONDS), 1024 * 1024];
 /** Stays free next to the new copy of the database. */
 const SPARE_KIBIBYTES = 65_536;
 /** Above this share of the quota, the alarm would be back after a few changes. */

@@ -1,4 +1,6 @@
+import type { Word } from './quote.ts';
 import { command } from './quote.ts';
+import { timeFlag } from './time-limit.ts';
 
 export const ADMIN_KUBECONFIG = '/etc/kubernetes/admin.conf';
 /** kubeadm writes the address of the node's own API server into it. */
@@ -9,7 +11,7 @@ const ETCD_PKI = '/etc/kubernetes/pki/etcd';
 const CACHE_DIR = '/run/kubewright/kubectl-cache';
 
 /** A kubectl command line for the shell of a control plane, with its admin.conf. */
-export function kubectl(...words: readonly string[]): string {
+export function kubectl(...words: readonly Word[]): string {
   return command('kubectl', '--kubeconfig', ADMIN_KUBECONFIG, '--cache-dir', CACHE_DIR, ...words);
 }
 
@@ -31,17 +33,15 @@ export const OWN_API_SERVER = `kubectl() {
   if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
 }`;
 
+const ETCD_ACCESS = ['--endpoints=https://127.0.0.1:2379', `--cacert=${ETCD_PKI}/ca.crt`, `--cert=${ETCD_PKI}/healthcheck-client.crt`, `--key=${ETCD_PKI}/healthcheck-client.key`];
+const [DIAL_SECONDS, COMMAND_SECONDS] = [2, 4];
+
 /** An etcdctl command line for the shell of a control plane. It asks the etcd member on the same node. */
-export function etcdctl(...words: readonly string[]): string {
-  const pki = (name: string) => `${ETCD_PKI}/${name}`;
-  return command(
-    'etcdctl',
-    '--endpoints=https://127.0.0.1:2379',
-    `--cacert=${pki('ca.crt')}`,
-    `--cert=${pki('healthcheck-client.crt')}`,
-    `--key=${pki('healthcheck-client.key')}`,
-    '--dial-timeout=2s',
-    '--command-timeout=4s',
-    ...words,
-  );
+export function etcdctl(...words: readonly Word[]): string {
+  return command('etcdctl', ...ETCD_ACCESS, timeFlag('--dial-timeout', DIAL_SECONDS), timeFlag('--command-timeout', COMMAND_SECONDS), ...words);
+}
+
+/** The same without the user's factor for time limits: for programs that stay on a node, and for plans. */
+export function fixedEtcdctl(...words: readonly string[]): string {
+  return command('etcdctl', ...ETCD_ACCESS, `--dial-timeout=${DIAL_SECONDS}s`, `--command-timeout=${COMMAND_SECONDS}s`, ...words);
 }

@@ -1,5 +1,6 @@
 import { command } from './quote.ts';
 import { BACKUP_DIR, LEDGER, SALT, STATE_DIR } from './remote-paths.ts';
+import { limit } from './time-limit.ts';
 
 /** Trees that ledgers of 0.1.0 lack. A new tree belongs here, so that running clusters record it too. */
 const LATER_TREES = ['/var/log/kubernetes'] as const;
@@ -66,7 +67,7 @@ kw_others() {
   {
     for task in ${TASKS_DIR}/*/*; do [ ! -d "$task" ] || printf '%s\\n' "\${task#${TASKS_DIR}/}"; done
     if [ -S ${RUNTIME_SOCKET} ] && command -v ctr > /dev/null; then
-      for space in $(timeout 10 ctr namespaces ls -q 2>/dev/null); do [ "$space" = k8s.io ] || timeout 10 ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
+      for space in $(timeout ${limit(10)} ctr namespaces ls -q 2>/dev/null); do [ "$space" = k8s.io ] || timeout ${limit(10)} ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
     fi
   } | sed '/^k8s\\.io\\//d' | sort -u | tr '\\n' ' '
 }

@@ -5,7 +5,14 @@ export function quote(word: string): string {
   return SAFE.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** A command line of quoted words. */
-export function command(...words: readonly string[]): string {
-  return words.map(quote).join(' ');
+/** One word that the shell calculates. Only kubewright's own text may be in it. */
+export interface Expansion {
+  readonly shell: string;
+}
+
+export type Word = string | Expansion;
+
+/** A command line. Every string in it is quoted. */
+export function command(...words: readonly Word[]): string {
+  return words.map((word) => (typeof word === 'string' ? quote(word) : word.shell)).join(' ');
 }

@@ -1,4 +1,4 @@
-import { etcdctl } from './kubectl.ts';
+import { fixedEtcdctl } from './kubectl.ts';
 import { quote } from './quote.ts';
 import { ENCRYPTION_CONFIG, OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from './remote-paths.ts';
 
@@ -34,14 +34,14 @@ kw_save() {
   # A run that died may have left a part.
   rm -f "$dir"/new.*
   # A member without a quorum may have old data.
-  ${etcdctl('get', 'kubewright')} > /dev/null || { echo 'no snapshot: etcd has no quorum, or does not answer'; return 1; }
-  size=$(${etcdctl('endpoint', 'status', '-w', 'json')} | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
+  ${fixedEtcdctl('get', 'kubewright')} > /dev/null || { echo 'no snapshot: etcd has no quorum, or does not answer'; return 1; }
+  size=$(${fixedEtcdctl('endpoint', 'status', '-w', 'json')} | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
   free=$(df -Pk "$dir" | awk 'NR == 2 { print $4 }')
   needed=$((\${size:-0} / 1024 + ${SPARE_KIBIBYTES}))
   [ "$free" -ge "$needed" ] || { echo "no snapshot: it needs $needed KiB in $dir, and $free KiB are free"; return 1; }
   if [ -f ${ENCRYPTION_CONFIG} ]; then cp ${ENCRYPTION_CONFIG} "$dir/new.json" || return 1; fi
   (cd ${PKI_DIR} && tar -cf "$dir/new.tar" ca.* sa.* front-proxy-ca.* etcd/ca.*) || return 1
-  ${etcdctl(`--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save')} "$dir/new.db" > "$dir/new.log" 2>&1 || { tail -n 1 "$dir/new.log"; return 1; }
+  ${fixedEtcdctl(`--command-timeout=${SNAPSHOT_SECONDS}s`, 'snapshot', 'save')} "$dir/new.db" > "$dir/new.log" 2>&1 || { tail -n 1 "$dir/new.log"; return 1; }
   kw_is_whole "$dir/new.db" || { rm -f "$dir"/new.*; echo 'no snapshot: what etcd wrote is damaged'; return 1; }
   sync "$dir/new.db"
   [ ! -f "$dir/new.json" ] || mv -f "$dir/new.json" "$dir/$1.encryption.json"
@@ -59,7 +59,7 @@ export const SNAPSHOT_ORDER_SHELL = `kw_snapshots() {
 }`;
 
 const API_SERVER_MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
-const longEtcdctl = (...words: readonly string[]): string => etcdctl(`--command-timeout=${SNAPSHOT_SECONDS}s`, ...words);
+const longEtcdctl = (...words: readonly string[]): string => fixedEtcdctl(`--command-timeout=${SNAPSHOT_SECONDS}s`, ...words);
 
 /**
  * `kw_witness`: prints what the running member has at its current revision, as a part of the manifest of a backup (`contract/backup.ts`). A snapshot that is taken afterwards must have the
@@ -67,7 +67,7 @@ const longEtcdctl = (...words: readonly string[]): string => etcdctl(`--command-
  */
 export const WITNESS_SHELL = `kw_number() { printf %s "$1" | sed -n "s/.*\\"$2\\" *: *\\(-\\{0,1\\}[0-9][0-9]*\\).*/\\1/p" | head -n 1; }
 kw_witness() {
-  status=$(${etcdctl('-w', 'json', 'endpoint', 'status')}) && revision=$(kw_number "$status" revision) || return 1
+  status=$(${fixedEtcdctl('-w', 'json', 'endpoint', 'status')}) && revision=$(kw_number "$status" revision) || return 1
   hash=$(${longEtcdctl('-w', 'json', 'endpoint', 'hashkv')} --rev="$revision") || return 1
   keys=$(${longEtcdctl('-w', 'fields', 'get', '--from-key', '--count-only')} --rev="$revision" '') || return 1
   # The ID has 64 bits without a sign. The shell reads only smaller numbers, but calculates with 64 bits.

@@ -34,7 +34,7 @@ test('a child that reads standard input finds it empty and swallows nothing', as
 });
 
 test('scripts run with an empty environment', async () => {
-  expect(await opened.host.read('env | sort', options)).toBe(`HOME=/root\nLC_ALL=C\nPATH=${bench.layout.path}\nPWD=/\n`);
+  expect(await opened.host.read('env | sort', options)).toBe(`HOME=/root\nKW_FACTOR=1\nLC_ALL=C\nPATH=${bench.layout.path}\nPWD=/\n`);
 });
 
 test('nothing of a request is in the remote command', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { LOADER, encodeFrame } from '../../src/hosts/frame.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import { KEY_LENGTH, SERVE_PROGRAM } from '../../src/hosts/programs/serve.ts';
+import { KEY_LENGTH, serveProgram } from '../../src/hosts/programs/serve.ts';
 import { hostLayout } from '../../src/shell/host-layout.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 import type { HostBench } from './host-bench.ts';
@@ -149,7 +149,7 @@ test.each([
   const mark = join(bench.root, 'ran');
   const leaves = encodeFrame({ program: 'read -r header; echo "$header"', words: ['first'] });
   const left = encodeFrame({ program: `touch ${mark}`, words: ['second'] });
-  const input = Buffer.concat([encodeFrame({ program: SERVE_PROGRAM, words: [key] }), Buffer.from(key), leaves, Buffer.from(before), left]);
+  const input = Buffer.concat([encodeFrame({ program: serveProgram(), words: [key] }), Buffer.from(key), leaves, Buffer.from(before), left]);
   expect(spawnSync('sh', ['-c', LOADER], { input, encoding: 'utf8' }).stdout).toBe('first\n');
   expect(existsSync(mark)).toBe(false);
 });

@@ -4,6 +4,12 @@ import { connect, createServer } from 'node:net';
 import type { Connection, ServerChannel } from 'ssh2';
 import ssh2 from 'ssh2';
 
+/** A busy sshd greets late. A slow user directory delays the authentication. PAM and the user's profile delay every session. */
+export type LoginPart = 'greeting' | 'authentication' | 'session';
+
+/** Does something, after the delay of this part if it has one. */
+type After = (part: LoginPart, act: () => void) => void;
+
 export interface SshTestServer {
   readonly port: number;
   /** Connections made so far. */
@@ -22,6 +28,8 @@ export interface SshTestServer {
   limitLogins(count: number): void;
   /** Number of connections dropped for that reason. */
   readonly dropped: () => number;
+  /** Delays this part of every later login. */
+  delay(part: LoginPart, ms: number): void;
   /** Called with the number of received bytes, so that a test can act during a transfer. */
   onReceived: (bytes: number) => void;
   close(): Promise<void>;
@@ -42,9 +50,11 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
   const commands: string[] = [];
   const forwarded: string[] = [];
   const state = { connections: 0, refusals: 0, loggingIn: 0, mostLogins: Number.POSITIVE_INFINITY, dropped: 0, forced: undefined as string | undefined };
+  const delays = new Map<LoginPart, number>();
+  const after: After = (part, act) => (delays.has(part) ? AbortSignal.timeout(delays.get(part)!).addEventListener('abort', act) : act());
   const server = new ssh2.Server({ hostKeys: [options.hostKey] }, (client) => {
     state.connections += 1;
-    accept(client, options, (command) => {
+    accept(client, options, after, (command) => {
       commands.push(command);
       return state.forced ?? command;
     });
@@ -70,13 +80,8 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
     }
     state.loggingIn += 1;
     socket.setNoDelay(true);
-    sockets.add(
-      socket
-        .on('data', (data) => handle.onReceived(data.length))
-        .on('error', () => undefined)
-        .on('close', () => sockets.delete(socket)),
-    );
-    server.injectSocket(socket);
+    sockets.add(socket.on('error', () => undefined).on('close', () => sockets.delete(socket)));
+    after('greeting', () => server.injectSocket(socket.on('data', (data) => handle.onReceived(data.length))));
   });
   await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
   const handle: SshTestServer = {
@@ -89,6 +94,7 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
     refuse: (count) => void (state.refusals = count),
     limitLogins: (count) => void (state.mostLogins = count),
     dropped: () => state.dropped,
+    delay: (part, ms) => void delays.set(part, ms),
     onReceived: () => undefined,
     close: async () => {
       sockets.forEach((socket) => socket.destroy());
@@ -107,18 +113,20 @@ function once(act: () => void): () => void {
 }
 
 /** `ordered` notes a command, and returns the one to run. */
-function accept(client: Connection, options: SshTestServerOptions, ordered: (command: string) => string): void {
+function accept(client: Connection, options: SshTestServerOptions, after: After, ordered: (command: string) => string): void {
   const allowed = ssh2.utils.parseKey(options.authorizedKey);
   if (allowed instanceof Error) throw allowed;
   client.on('error', () => undefined);
   client.on('authentication', (context) => {
     const known = context.method === 'publickey' && context.key.data.equals(allowed.getPublicSSH());
-    if (known && (context.signature === undefined || allowed.verify(context.blob!, context.signature, context.hashAlgo) === true)) context.accept();
+    if (known && context.signature === undefined) context.accept();
+    else if (known && allowed.verify(context.blob!, context.signature!, context.hashAlgo) === true) after('authentication', () => context.accept());
     else context.reject(['publickey']);
   });
   client.on('session', (acceptSession) => {
     acceptSession().on('exec', (acceptExec, _reject, { command }) => {
-      execute(ordered(command), acceptExec(), options.path);
+      const channel = acceptExec();
+      after('session', () => execute(ordered(command), channel, options.path));
     });
   });
 }

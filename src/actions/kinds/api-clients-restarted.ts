@@ -1,5 +1,6 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { count } from '../../util/count.ts';
 import type { MeansKind } from '../kind.ts';
 import { resourceOf } from './wait.ts';
@@ -31,7 +32,7 @@ const RESTART_ONE = `
 restart() { # NAMESPACE RESOURCE
   was_well=no; ! ${kubectl('rollout', 'status', '--timeout=1s')} -n "$1" "$2" > /dev/null 2>&1 || was_well=yes
   ${kubectl('patch', '--type=strategic', '--patch-file')} "$KW_IN/patch" -n "$1" "$2" > /dev/null || return 1
-  [ "$was_well" = no ] || ${kubectl('rollout', 'status', `--timeout=${ROLLED_OUT_SECONDS}s`)} -n "$1" "$2" > /dev/null
+  [ "$was_well" = no ] || ${kubectl('rollout', 'status', timeFlag('--timeout', ROLLED_OUT_SECONDS))} -n "$1" "$2" > /dev/null
 }
 restart_all() { # AT_ONCE
   running=0

@@ -1,6 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -30,7 +31,7 @@ export const apiServingKind: Kind<ApiServingAction> = {
   lasts: () => ({ mostSeconds: 2 * DEADLINE_SECONDS }),
   script: ({ node, address, server }) => ({
     shell: [
-      `ask() { ${kubectl('--request-timeout=5s')} "$@" --server ${quote(server)} 2>/dev/null; }`,
+      `ask() { ${kubectl(timeFlag('--request-timeout', 5))} "$@" --server ${quote(server)} 2>/dev/null; }`,
       'is_ready() { [ "$(ask get --raw /readyz)" = ok ]; }',
       `is_endpoint() { ask ${[...ENDPOINTS, '-o', 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'].map(quote).join(' ')} | grep -qxF -e ${quote(address)}; }`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`the API server of ${node} is ready at ${server}`)} is_ready`,

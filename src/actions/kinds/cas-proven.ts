@@ -2,6 +2,7 @@ import { newCaFile } from '../../facts/ca-rotation.ts';
 import type { TrustState } from '../../facts/ca-rotation.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** A server on a node. */
@@ -35,7 +36,7 @@ openssl x509 -new -force_pubkey "$KW_IN/test.pub" -subj /CN=kubewright-ca-test -
 const CLIENT = `${PKI_DIR}/apiserver-kubelet-client`;
 
 /** `code CERTIFICATE URL WORDS...`: the status of the answer, or 000 if there is none. */
-const CODE = `code() { client=$1; url=$2; shift 2; curl -s -o /dev/null -w '%{http_code}' --noproxy '*' --max-time ${ASK_SECONDS} --cert "$client.crt" --key "$client.key" "$@" "$url" || :; }`;
+const CODE = `code() { client=$1; url=$2; shift 2; curl -s -o /dev/null -w '%{http_code}' --noproxy '*' --max-time ${limit(ASK_SECONDS)} --cert "$client.crt" --key "$client.key" "$@" "$url" || :; }`;
 
 function proofOf(name: string, test: string): string {
   return `proven() { ${test}; }\nkw_until ${PROVEN_SECONDS} ${quote(name)} proven`;

@@ -1,5 +1,6 @@
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { command } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 
 /** Where a component of a control plane reports that it is ready. */
 export interface ComponentHealth {
@@ -12,7 +13,7 @@ const CLIENT = ['--client-certificate', `${PKI_DIR}/apiserver-kubelet-client.crt
 
 /** Shell that prints the component's answer. */
 export function askComponent({ server, path }: ComponentHealth): string {
-  const words = ['kubectl', '--kubeconfig', '/dev/null', ...CLIENT, '--insecure-skip-tls-verify', '--request-timeout=5s', '--server', server, 'get', '--raw', path];
+  const words = ['kubectl', '--kubeconfig', '/dev/null', ...CLIENT, '--insecure-skip-tls-verify', timeFlag('--request-timeout', 5), '--server', server, 'get', '--raw', path];
   return `command ${command(...words)}`;
 }
 

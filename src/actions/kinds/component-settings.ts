@@ -1,6 +1,7 @@
 import { fileKey } from '../../facts/keys.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
@@ -67,7 +68,7 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
       PUT_BACK_SHELL,
       ...watchShell(action),
       `${command('kw_change', action.path)} ${inputWords([action.content])}`,
-      `end=$(($(date +%s) + ${HEALTHY_SECONDS}))`,
+      `end=$(($(date +%s) + ${limit(HEALTHY_SECONDS)}))`,
       FREE_ETCD_SHELL,
       'until is_started && is_healthy; do',
       ...(action.component === 'etcd' ? ['  kw_free_etcd'] : []),

@@ -1,5 +1,7 @@
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
+import type { Word } from '../../shell/quote.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
 /**
@@ -18,7 +20,7 @@ const FIELDS = fieldLines(
   ...['.metadata.namespace', '.metadata.ownerReferences[0].kind', '.metadata.ownerReferences[0].name'],
   ...['.metadata.name', '.status.conditions[?(@.type=="Ready")].status', '.metadata.deletionTimestamp'],
 );
-const podsOn = (node: string, ...options: readonly string[]): string => kubectl('get', 'pods', '--all-namespaces', '--field-selector', `spec.nodeName=${node}`, ...options);
+const podsOn = (node: string, ...options: readonly Word[]): string => kubectl('get', 'pods', '--all-namespaces', '--field-selector', `spec.nodeName=${node}`, ...options);
 const UNREADY = quote('index(wanted, " " $1 "/" $2 "/" $3 " ") && $5 != "True" && $6 == "" { printf " %s/%s", $1, $4 }');
 
 export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
@@ -28,7 +30,7 @@ export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ node, workloads, deadlineSeconds }) => ({
     shell: `are_ready() {
-  pods=$(${podsOn(node, '--request-timeout=5s', '--output', FIELDS)} 2>&1) || { why=$pods; return 1; }
+  pods=$(${podsOn(node, timeFlag('--request-timeout', 5), '--output', FIELDS)} 2>&1) || { why=$pods; return 1; }
   unready=$(printf '%s\\n' "$pods" | awk -F'|' -v wanted=${quote(` ${workloads.join(' ')} `)} ${UNREADY})
   why="these pods are not Ready:$unready. Read kubectl describe pod and kubectl logs for them"
   [ -z "$unready" ]

@@ -1,6 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -37,7 +38,7 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   lasts: () => ({ mostSeconds: GONE_WITHIN_SECONDS }),
   script: ({ address }) => ({
     // If the list cannot be read, the address counts as present.
-    shell: `left=${GONE_WITHIN_SECONDS}
+    shell: `left=${limit(GONE_WITHIN_SECONDS)}
 while addresses=$(${SLICES}) || addresses=${quote(address)}; printf '%s\\n' "$addresses" | grep -qxF ${quote(address)}; do
   [ "$left" -gt 0 ] || { echo ${quote(`the service kubernetes still contains ${address}`)}; exit 1; }
   left=$((left - 1)); sleep 1

@@ -1,6 +1,7 @@
 import { isAddress } from '../../facts/audit/addresses.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 
@@ -27,7 +28,7 @@ export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
   script: (action) => ({
     shell: [
       `command -v openssl > /dev/null || { printf 'openssl is missing on this machine, so kubewright cannot check whether %s answers\\n' ${quote(action.host)}; exit 1; }`,
-      `answers() { timeout ${TRY_SECONDS} ${handshake(action)} -CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
+      `answers() { timeout ${limit(TRY_SECONDS)} ${handshake(action)} -CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`${action.host}:${action.port} answers`)} answers`,
     ].join('\n'),
     inputs: [action.authority],

@@ -5,6 +5,7 @@ import { known } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
@@ -30,7 +31,7 @@ const SKIPPED_REVISIONS = 100;
 const KEY = Buffer.from('kubewright/recovered');
 
 const OWN_SOCKET = ['--listen-client-urls=unix://client:1', '--listen-peer-urls=unix://peer:1'];
-const ask = (...words: readonly string[]): string => command('etcdctl', '--endpoints=unix://client:1', '--dial-timeout=2s', '--command-timeout=10s', ...words);
+const ask = (...words: readonly string[]): string => command('etcdctl', '--endpoints=unix://client:1', timeFlag('--dial-timeout', 2), timeFlag('--command-timeout', 10), ...words);
 
 /** Prints the flags in a manifest of kubeadm, one a line. */
 const FLAGS = command('sed', '-n', `s/^ *- *["']\\{0,1\\}\\(--[^"']*\\)["']\\{0,1\\} *$/\\1/p`, MANIFEST);

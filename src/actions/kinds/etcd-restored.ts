@@ -4,6 +4,7 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR, INIT_MARK, RESTORE_MARK, STATE_DIR } from '../../shell/remote-paths.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { BlobRef, Kind } from '../kind.ts';
 import { DRIFTED_EXIT, inputName } from '../kind.ts';
@@ -76,7 +77,7 @@ function restoreShell({ node, peerURL, bumpRevisions, backup }: EtcdRestoredActi
 }
 
 /** Asks the restored etcd, which listens only on sockets in its own directory. */
-const ask = (...words: readonly string[]): string => command('etcdctl', `--endpoints=${CLIENT}`, '--command-timeout=600s', ...words);
+const ask = (...words: readonly string[]): string => command('etcdctl', `--endpoints=${CLIENT}`, timeFlag('--command-timeout', 600), ...words);
 
 export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
   words: ({ node }) => `restore the snapshot of etcd on ${node}, without the nodes and pods of before`,

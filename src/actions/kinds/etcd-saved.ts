@@ -1,4 +1,4 @@
-import { etcdctl } from '../../shell/kubectl.ts';
+import { fixedEtcdctl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import { SNAPSHOT_SECONDS, SNAPSHOT_SHELL } from '../../shell/snapshot-shell.ts';
@@ -24,7 +24,7 @@ rmdir ${OLD_SNAPSHOT_DIR} 2> /dev/null || :`;
 
 export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   words: (action) => `save etcd in ${pathOf(action)} on ${action.node}, and check the snapshot`,
-  details: (action) => ({ command: etcdctl('snapshot', 'save', pathOf(action)) }),
+  details: (action) => ({ command: fixedEtcdctl('snapshot', 'save', pathOf(action)) }),
   probes: () => [],
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
   script: ({ name, keepsOnly }) => ({

@@ -1,6 +1,7 @@
 import { hostOfServer } from '../../facts/audit/addresses.ts';
 import { kubeconfigKey } from '../../facts/keys.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -30,7 +31,7 @@ const HTTPS_PORT = 443;
 /** `lives PID SECONDS`: the process is at least this old. Field 22 of its stat file is its start, in hundredths of a second since boot (proc(5)). */
 const LIVES = `lives() { awk -v least="$2" 'NR == FNR { up = $1; next } { sub(/^.*\\) /, ""); exit !(up - $20 / 100 >= least) }' /proc/uptime "/proc/$1/stat" 2>/dev/null; }`;
 /** Few machines have curl, but all that kubeadm supports have bash. `$0` and `$1` are arguments of that bash. */
-const IS_WELL = `is_well() { timeout ${TRY_SECONDS} bash -c 'exec 3<>"/dev/tcp/$0/$1" && printf "GET /healthz HTTP/1.0\\r\\n\\r\\n" >&3 && head -n 1 <&3 | grep -q " 200 "' "$1" "$2" 2>/dev/null; }`;
+const IS_WELL = `is_well() { timeout ${limit(TRY_SECONDS)} bash -c 'exec 3<>"/dev/tcp/$0/$1" && printf "GET /healthz HTTP/1.0\\r\\n\\r\\n" >&3 && head -n 1 <&3 | grep -q " 200 "' "$1" "$2" 2>/dev/null; }`;
 
 /**
  * Restarts the reader in the same script, which the host finishes even if the connection is lost. Only a reboot ends the script early, and that restarts the
@@ -72,9 +73,9 @@ function trialShell(to: string): readonly string[] {
     `value_of() { sed -n "s/^ *$1: *//p" "$new" | head -n 1 | tr -d "\\"'"; }`,
     `authority() { case $(value_of certificate-authority-data) in '') (cd "$(dirname "$file")" && cat "$(value_of certificate-authority)");; *) value_of certificate-authority-data | base64 -d;; esac; }`,
     'is_tried() {',
-    `if command -v kubectl > /dev/null; then answer=$(command kubectl --kubeconfig "$new" --request-timeout=10s get --raw /readyz 2>&1) && [ "$answer" = ok ]; return; fi`,
+    `if command -v kubectl > /dev/null; then answer=$(command kubectl --kubeconfig "$new" --request-timeout=${limit(10)}s get --raw /readyz 2>&1) && [ "$answer" = ok ]; return; fi`,
     `command -v openssl > /dev/null || { answer='this machine has neither kubectl nor openssl for the test'; return 1; }`,
-    `answer=$(authority 2>&1 > "$new.ca" && timeout ${TRY_SECONDS} ${handshake({ host, port })} -CAfile "$new.ca" 2>&1 < /dev/null); tried=$?; rm -f "$new.ca"; return "$tried"`,
+    `answer=$(authority 2>&1 > "$new.ca" && timeout ${limit(TRY_SECONDS)} ${handshake({ host, port })} -CAfile "$new.ca" 2>&1 < /dev/null); tried=$?; rm -f "$new.ca"; return "$tried"`,
     '}',
   ];
 }

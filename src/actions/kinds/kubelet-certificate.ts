@@ -2,6 +2,7 @@ import type { CertificateFact } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { platformKey } from '../../facts/keys.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
@@ -36,7 +37,7 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ address, deadlineSeconds }) => ({
     shell: [
-      `end=$(($(date +%s) + ${deadlineSeconds}))`,
+      `end=$(($(date +%s) + ${limit(deadlineSeconds)}))`,
       `until [ -e ${KUBELET_SERVING_CERTIFICATE} ] && openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} -noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
       `  [ "$(date +%s)" -lt "$end" ] || { echo 'no control plane has approved its request. For the reason, run journalctl -u kubewright-kubelet-approver on the control planes'; exit 1; }`,
       '  sleep 0.2',

@@ -2,6 +2,7 @@ import { kubeletExpiredKey, kubeletExpiryProbes, withKubeletCertificate } from '
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind, MeansKind } from '../kind.ts';
 import { inputName } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -105,7 +106,7 @@ export const LEAVE_OLD_KUBELET_CERTIFICATES = [
 export const restartKubelet = (node: string): string =>
   [
     'systemctl restart kubelet',
-    'is_well() { [ "$(curl -fsS --noproxy "*" --max-time 5 http://127.0.0.1:10248/healthz 2>/dev/null)" = ok ]; }',
+    `is_well() { [ "$(curl -fsS --noproxy "*" --max-time ${limit(5)} http://127.0.0.1:10248/healthz 2>/dev/null)" = ok ]; }`,
     `kw_until ${RUNS_SECONDS} ${quote(`the kubelet of ${node} to run again`)} is_well || { journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }`,
   ].join('\n');
 

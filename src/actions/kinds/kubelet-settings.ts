@@ -3,6 +3,7 @@ import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -44,13 +45,13 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       'restarts() { systemctl show -p NRestarts --value ' + UNIT + '; }',
       // Uses the kubelet's own credentials, because a worker has no others. The last heartbeat must come from the process that was started with the new file.
       `is_ready() {`,
-      `  set -- $(command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache --request-timeout=5s ${command('get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
+      `  set -- $(command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache --request-timeout=${limit(5)}s ${command('get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
       `  [ "\${1:-}" = True ] && [ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
       `}`,
       `begin=$(date -u +%Y-%m-%dT%H:%M:%SZ)`,
       `${command('kw_change', path)} ${inputWords([content])}`,
       `systemctl restart ${UNIT} || :`,
-      `end=$(($(date +%s) + ${READY_SECONDS}))`,
+      `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
       'until is_ready; do',
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_STARTS} ]; then`,
       `    printf '%s\\n' ${quote(`${node} did not become Ready with the new settings of its kubelet. kubewright restored the old ones. Its messages:`)}`,

@@ -1,6 +1,7 @@
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { kubeletVersionKey } from '../../facts/node-versions.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -22,7 +23,7 @@ const STATUS = 'jsonpath={.status.nodeInfo.kubeletVersion} {.status.conditions[?
 
 /** Uses the kubelet's own credentials, because a worker has no others. */
 const ask = (node: string): string =>
-  `command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', '--request-timeout=5s', 'get', 'node', node, '-o', STATUS)}`;
+  `command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS)}`;
 
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,
@@ -38,7 +39,7 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
     shell: [
       `is_new() { [ "$(${ask(node)} 2>/dev/null)" = ${quote(`${version} True`)} ]; }`,
       'restarts() { systemctl show -p NRestarts --value kubelet.service; }',
-      `end=$(($(date +%s) + ${READY_SECONDS}))`,
+      `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
       'until is_new; do',
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_RESTARTS} ]; then`,
       `    printf '%s\\n' ${quote(`${node} did not become Ready with the kubelet ${version}. Its messages:`)}`,

@@ -4,7 +4,9 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
+import type { Word } from '../../shell/quote.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from './addon-rollouts-shell.ts';
@@ -23,8 +25,8 @@ const DRAIN_SECONDS = 600;
 /** Waits for an evicted pod only until its grace period is over. */
 const UNCONFIRMED = '--skip-wait-for-delete-timeout=1';
 
-const drain = (node: string, isCutOff = false): string =>
-  kubectl('drain', node, '--ignore-daemonsets', '--delete-emptydir-data', `--timeout=${DRAIN_SECONDS}s`, ...(isCutOff ? [UNCONFIRMED] : []));
+const drain = (node: string, timeout: Word, isCutOff = false): string =>
+  kubectl('drain', node, '--ignore-daemonsets', '--delete-emptydir-data', timeout, ...(isCutOff ? [UNCONFIRMED] : []));
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
 export const markShell = (node: string, mark: string): string => kubectl('annotate', 'node', node, '--overwrite', `${DRAINED_ANNOTATION}${mark === '' ? '-' : `=${mark}`}`);
@@ -45,7 +47,7 @@ export function withDrained(view: View, node: string, closed: (now: NodeFact) =>
 
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   words: ({ node }) => `move the pods of ${node} to other nodes`,
-  details: ({ node, isCutOff }) => ({ command: drain(node, isCutOff) }),
+  details: ({ node, isCutOff }) => ({ command: drain(node, `--timeout=${DRAIN_SECONDS}s`, isCutOff) }),
   probes: () => [],
   progress: ({ node }, reading) => {
     const fact = reading.read(hasPodsKey(node));
@@ -61,7 +63,7 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
       // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node. If a person cordoned it, it stays
       // cordoned.
       `if [ "$was" = true ] && [ -z "$mark" ]; then end=cordoned-before; else end=true; ${markShell(node, 'begun')}; fi`,
-      `${drain(node, isCutOff)} || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ${markShell(node, '')}; }; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
+      `${drain(node, timeFlag('--timeout', DRAIN_SECONDS), isCutOff)} || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ${markShell(node, '')}; }; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
       `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
     ].join('\n'),
     inputs: [],

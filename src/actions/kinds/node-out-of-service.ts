@@ -2,6 +2,7 @@ import { OUT_OF_SERVICE, isReleased } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { markShell, withDrained } from './node-drained.ts';
 
@@ -41,7 +42,7 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
     shell: `[ -n "$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', 'name')})" ] || exit 0
 ${taint(node)}
 held() { ${kubectl('get', 'pods', '-A', '--field-selector', `spec.nodeName=${node}`, '-o', PODS)} && ${kubectl('get', 'volumeattachments', '-o', volumesOn(node))}; }
-left=${FREE_WITHIN_SECONDS}
+left=${limit(FREE_WITHIN_SECONDS)}
 while held=$(held) || held='pods or volumes that the API server did not list'; [ -n "$held" ]; do
   [ "$left" -gt 0 ] || { printf '%s still holds %s\n' ${quote(node)} "$held"; exit 1; }
   left=$((left - 2)); sleep 2

@@ -1,5 +1,6 @@
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 
@@ -20,7 +21,7 @@ const DEADLINE_SECONDS = 120;
 const FRESH_SECONDS = 12;
 
 const condition = (type: string, field = 'status'): string => `.status.conditions[?(@.type=="${type}")].${field}`;
-const get = (...words: readonly string[]): string => `${kubectl('--request-timeout=5s', 'get', ...words)} 2> /dev/null`;
+const get = (...words: readonly string[]): string => `${kubectl(timeFlag('--request-timeout', 5), 'get', ...words)} 2> /dev/null`;
 
 /** The controller manager changes only the condition Ready, and gives no reason (kubernetes, controller/util/node). So pods that fail their own checks do not count. */
 function markedPods(node: string): string {

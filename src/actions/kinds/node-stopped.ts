@@ -3,6 +3,7 @@ import { holdsContainers, losesRuntime } from '../../facts/ledger/ledger-facts.t
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { CONTAINERS_SHELL, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -46,7 +47,7 @@ kw_networks() {
   {
     cat ${TASKS_DIR}/k8s.io/*/config.json 2>/dev/null || :
     if [ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then
-      pods=$(timeout ${ASKED_SECONDS} ${command(...CRICTL)} pods -q 2>/dev/null) && [ -n "$pods" ] && timeout ${ASKED_SECONDS} ${command(...CRICTL)} inspectp $pods 2>/dev/null || :
+      pods=$(timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} pods -q 2>/dev/null) && [ -n "$pods" ] && timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} inspectp $pods 2>/dev/null || :
     fi
   } | grep -oE '/netns/cni-[A-Za-z0-9-]+"' | sed 's|^/netns/||; s|"$||' | sort -u
 }`.trim();
@@ -73,7 +74,7 @@ kw_is_contained() {
  */
 function removePods(givenBack: readonly LedgerItem[]): string {
   const isNeeded = losesRuntime(givenBack) ? '{ [ -n "$networks" ] || ! kw_is_contained; } && ' : '';
-  const remove = `timeout ${PODS_SECONDS} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'`;
+  const remove = `timeout ${limit(PODS_SECONDS)} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'`;
   return `${IS_CONTAINED}\nif ${isNeeded}[ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then ${remove}; fi`;
 }
 

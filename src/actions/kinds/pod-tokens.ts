@@ -1,6 +1,7 @@
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { count } from '../../util/count.ts';
 import type { MeansKind } from '../kind.ts';
 import { restartKubelet } from './kubelet-client-certificate.ts';
@@ -39,7 +40,7 @@ late() {
 are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then
   ${[
-    command('command', 'kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', '--request-timeout=30s', 'get', 'pods', '-A'),
+    command('command', 'kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 30), 'get', 'pods', '-A'),
     command(`--field-selector=spec.nodeName=${node}`, '-o', LIVING_PODS),
   ].join(' ')} > "$KW_IN/living"
   names=$(grep -F -f "$KW_IN/late" "$KW_IN/living" | cut -d' ' -f2 | tr '\\n' ' ')
@@ -76,7 +77,7 @@ const TOKENS = 'go-template={{range .items}}{{.metadata.namespace}} {{.metadata.
 const WRITTEN_SECONDS = 120;
 
 const RENEW_SECRETS = `
-tokens() { ${kubectl('--request-timeout=60s', 'get', 'secrets', '-A', '--field-selector=type=kubernetes.io/service-account-token', '-o', TOKENS)}; }
+tokens() { ${kubectl(timeFlag('--request-timeout', 60), 'get', 'secrets', '-A', '--field-selector=type=kubernetes.io/service-account-token', '-o', TOKENS)}; }
 late() { # prints Secrets with an old token, or without any
   tokens > "$KW_IN/tokens" || return 1
   while read -r namespace name token; do

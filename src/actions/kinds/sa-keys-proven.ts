@@ -4,6 +4,7 @@ import type { SaKeyState } from '../../facts/sa-keys.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 import { inputName } from '../kind.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
@@ -29,7 +30,7 @@ const ASK_SECONDS = 10;
  * - `accepts SERVER`: the API server accepts the stored token. It answers 401 to a wrong one, also if the request needs no login.
  */
 const PROOFS = `
-ask() { server=$1; shift; command ${kubectl(`--request-timeout=${ASK_SECONDS}s`)} --server "$server" "$@"; }
+ask() { server=$1; shift; command ${kubectl(timeFlag('--request-timeout', ASK_SECONDS))} --server "$server" "$@"; }
 knows() {
   ask "$1" get --raw /openid/v1/jwks > "$KW_IN/keys" 2> "$KW_IN/said" || { grep -q 'NotFound\\|could not find the requested resource' "$KW_IN/said"; return; }
   grep -qF "\\"kid\\":\\"$key\\"" "$KW_IN/keys" || return 1
@@ -42,7 +43,7 @@ signs() {
 }
 accepts() {
   (umask 077; printf 'Authorization: Bearer %s\\n' "$(cat "$KW_IN/token")" > "$KW_IN/header")
-  code=$(curl -s -o /dev/null -w '%{http_code}' --noproxy '*' --max-time ${ASK_SECONDS} --cacert ${CLUSTER_CA} -H "@$KW_IN/header" "$1/version" || :)
+  code=$(curl -s -o /dev/null -w '%{http_code}' --noproxy '*' --max-time ${limit(ASK_SECONDS)} --cacert ${CLUSTER_CA} -H "@$KW_IN/header" "$1/version" || :)
   case $code in 200|403) ;; *) return 1 ;; esac
 }`.trim();
 

@@ -1,5 +1,6 @@
 import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** A means: etcd holds no Secret that is encrypted with another key. It runs right before each removal of a key, even if it ran earlier. */
@@ -26,7 +27,7 @@ const PATCH = kubectl('patch', '--type=merge', '--patch={}', '--output=name', '-
  * the last key of the page before.
  */
 const READ_PAGE = `kw_page() {
-  { ${etcdctl('--command-timeout=30s', '--write-out=fields', 'get', `--limit=${PAGE}`)} "$1" ${END} && echo end; } |
+  { ${etcdctl(timeFlag('--command-timeout', 30), '--write-out=fields', 'get', `--limit=${PAGE}`)} "$1" ${END} && echo end; } |
     sed -n -e '/^end$/p' -e 's|^"Key" : "${BEGIN}\\(.*\\)"$|key \\1|p' -e 's/^"Value" : "\\(k8s:enc:[a-z0-9]*:v[0-9]*:[^:"\\\\]*:\\).*$/value \\1/p' -e 's/^"Value" : .*$/value plain/p'
 }`;
 

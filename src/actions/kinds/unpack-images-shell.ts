@@ -1,7 +1,8 @@
 import { command } from '../../shell/quote.ts';
+import { limitWord } from '../../shell/time-limit.ts';
 
 const MOST_SECONDS = 30;
-const ctr = (...words: readonly string[]): string => command('timeout', `${MOST_SECONDS}`, 'ctr', '-n', 'k8s.io', ...words);
+const ctr = (...words: readonly string[]): string => command('timeout', limitWord(MOST_SECONDS), 'ctr', '-n', 'k8s.io', ...words);
 
 /**
  * Shell that unpacks images next to `kubeadm join`, which mostly waits. It takes one after another. The pods of a new node start at the same time, and containerd would unpack the

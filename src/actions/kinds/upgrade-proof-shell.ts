@@ -1,5 +1,6 @@
 import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { ComponentHealth } from './component-health.ts';
 import { askComponent, healthShell } from './component-health.ts';
 
@@ -36,7 +37,7 @@ export function proofShell({ version, pods }: { readonly version: string; readon
     '  kw_ended --name "^$failed\\$" --image "$image" >> "$KW_IN/ended-$failed"',
     `  [ "$(sort -u "$KW_IN/ended-$failed" | grep -vxFf "$KW_IN/ended" | wc -l)" -ge ${MOST_ENDS} ]`,
     '}',
-    `kw_settles() { end=$(($(date +%s) + ${READY_SECONDS})); until is_ready; do if [ "$(date +%s)" -ge "$end" ] || kw_crashes; then return 1; fi; sleep 1; done; }`,
+    `kw_settles() { end=$(($(date +%s) + ${limit(READY_SECONDS)})); until is_ready; do if [ "$(date +%s)" -ge "$end" ] || kw_crashes; then return 1; fi; sleep 1; done; }`,
     'kw_works() {',
     ...pods.map((pod) => `  ${watchShell(pod)}; is_ready() { ${isReady(pod)}; }; kw_settles || return 1`),
     '  return 0',

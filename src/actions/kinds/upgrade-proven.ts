@@ -3,6 +3,7 @@ import type { MeansKind } from '../kind.ts';
 import { READY_SECONDS, proofShell } from './upgrade-proof-shell.ts';
 import type { KubeadmUpgradedAction } from './kubeadm-upgraded.ts';
 import { kubectl } from '../../shell/kubectl.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 
 /** Proves that an upgraded control plane works: with its new kubelet, or after a run that died before its proof. */
 export interface UpgradeProvenAction extends Pick<KubeadmUpgradedAction, 'node' | 'version' | 'pods'> {
@@ -17,7 +18,7 @@ const ADOPTED_SECONDS = 90;
  */
 function adoptedShell({ node, pods }: UpgradeProvenAction): string {
   return `are_adopted() {
-  ${kubectl('--request-timeout=5s', 'get', '--raw', `/api/v1/nodes/${node}/proxy/pods`)} > "$KW_IN/pods" 2> /dev/null || return 1
+  ${kubectl(timeFlag('--request-timeout', 5), 'get', '--raw', `/api/v1/nodes/${node}/proxy/pods`)} > "$KW_IN/pods" 2> /dev/null || return 1
   for uid in $(crictl ps -o json --name ${quote(`^(${pods.map(({ name }) => name).join('|')})$`)} | sed -n 's/.*"io.kubernetes.pod.uid": *"\\([^"]*\\)".*/\\1/p'); do grep -qF "$uid" "$KW_IN/pods" || return 1; done
 }
 kw_until ${ADOPTED_SECONDS} 'the kubelet to take over the static pods' are_adopted || :`;

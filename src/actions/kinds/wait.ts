@@ -1,5 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
+import type { Word } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -35,7 +37,7 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ nodes, deadlineSeconds }) => ({
-    shell: `${kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes)} || { ${kubectl('describe', 'nodes', ...nodes)} | grep -A 12 '^Conditions' ; exit 1; }`,
+    shell: `${kubectl('wait', '--for=condition=Ready', timeFlag('--timeout', deadlineSeconds), 'node', ...nodes)} || { ${kubectl('describe', 'nodes', ...nodes)} | grep -A 12 '^Conditions' ; exit 1; }`,
     inputs: [],
   }),
   predict: ({ nodes: wanted }, view) =>
@@ -52,7 +54,7 @@ export function resourceOf(workload: string): readonly [namespace: string, resou
 
 export const rolledOutKind: Kind<RolledOutAction> = {
   words: ({ workload }) => `wait until ${workload} is rolled out`,
-  details: ({ workload, deadlineSeconds }) => ({ command: rolloutCommand(workload, deadlineSeconds) }),
+  details: ({ workload, deadlineSeconds }) => ({ command: rolloutCommand(workload, `--timeout=${deadlineSeconds}s`) }),
   probes: () => [],
   progress: ({ workload }, reading) => {
     const fact = reading.read(clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String));
@@ -63,7 +65,7 @@ export const rolledOutKind: Kind<RolledOutAction> = {
   script: ({ workload, deadlineSeconds }) => {
     const [namespace] = resourceOf(workload);
     return {
-      shell: `${rolloutCommand(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
+      shell: `${rolloutCommand(workload, timeFlag('--timeout', deadlineSeconds))} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
       inputs: [],
     };
   },
@@ -72,7 +74,7 @@ export const rolledOutKind: Kind<RolledOutAction> = {
     withCluster(view, ({ workloads }) => (workloads[workload] === undefined ? {} : { workloads: { ...workloads, [workload]: { ...workloads[workload], isRolledOut: true } } })),
 };
 
-function rolloutCommand(workload: string, deadlineSeconds: number): string {
+function rolloutCommand(workload: string, timeout: Word): string {
   const [namespace, resource] = resourceOf(workload);
-  return kubectl('-n', namespace, 'rollout', 'status', resource, `--timeout=${deadlineSeconds}s`);
+  return kubectl('-n', namespace, 'rollout', 'status', resource, timeout);
 }

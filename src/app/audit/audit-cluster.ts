@@ -36,7 +36,7 @@ export function onlyOf({ findings, unknown }: RuleResult, only: readonly string[
 /** Inspects the whole cluster once. Throws `cluster-unreachable` if no machine answers or none is part of a cluster. */
 export async function lookAtCluster({ reach, signal, onProgress = () => undefined }: AuditRequest): Promise<AuditLook> {
   onProgress('looking at the machines and the cluster');
-  const look = await lookForAudit(reach, signal);
+  const look = await lookForAudit(reach, signal, onProgress);
   const { machines, cluster } = look.snapshot;
   for (const line of [...look.doubts, ...trustWords(reach, cluster)]) onProgress(line);
   if (!machines.some(({ facts }) => facts.state === 'known')) {

@@ -9,6 +9,7 @@ import type { Fact } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
+import { AwaitedMachines } from '../look/awaited-machines.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { confirmedBy } from './confirm-leads.ts';
 import { discoverMachine, inspectMachine, readClusterThrough } from './look-at-machine.ts';
@@ -44,9 +45,10 @@ interface Believed {
  * Inspects the given machines, then the cluster through one of them, then all further machines that the cluster names. Each machine takes two round trips.
  * Machines found on the way are not asked about the cluster, unless a given machine has confirmed their API server over TLS.
  */
-export async function lookForAudit(reach: AuditReach, signal: AbortSignal): Promise<AuditLook> {
+export async function lookForAudit(reach: AuditReach, signal: AbortSignal, onProgress?: (line: string) => void): Promise<AuditLook> {
+  using awaited = new AwaitedMachines(onProgress);
   const more = (addresses: readonly string[]): readonly Host[] => reach.more(addresses.filter(isMachineAddress));
-  const given = await lookAt(reach.given, signal);
+  const given = await lookAt(reach.given, awaited, signal);
   const speakers = given.found.filter(({ host }) => reach.controlPlanes?.includes(host.target.name) ?? true);
   const [first, seen] = await Promise.all([readCluster(speakers, signal), given.machines]);
   const { cluster: answer, doubts } = await believed(
@@ -58,7 +60,7 @@ export async function lookForAudit(reach: AuditReach, signal: AbortSignal): Prom
   let machines = seen;
   if (cluster.state !== 'known' && reach.controlPlanes === undefined && doubts.length === 0) {
     // None of them is a control plane that answers, but they may know the address of one.
-    const leads = await lookAt(more(leadsOf(seen.map(({ facts }) => facts))), signal);
+    const leads = await lookAt(more(leadsOf(seen.map(({ facts }) => facts))), awaited, signal);
     const confirmed = await confirmedBy(seen, leads.found, signal);
     if (confirmed.length > 0) cluster = await readCluster(confirmed, signal);
     else if (leads.found.length > 0)
@@ -70,7 +72,7 @@ export async function lookForAudit(reach: AuditReach, signal: AbortSignal): Prom
   const known = machines.flatMap(({ found }) => (found.state === 'known' ? addressesOfMachine(found.value) : []));
   const dialled = machines.map(({ host }) => host.target.address);
   const rest = cluster.state === 'known' ? more(undialledAddresses(cluster.value, [...known, ...dialled])) : [];
-  const others = await (await lookAt(rest, signal)).machines;
+  const others = await (await lookAt(rest, awaited, signal)).machines;
   return { ...named([...machines, ...others], cluster, reach), doubts };
 }
 
@@ -80,9 +82,13 @@ interface Looking {
 }
 
 /** Returns before the inspection ends, so that the cluster is read at the same time. */
-async function lookAt(hosts: readonly Host[], signal: AbortSignal): Promise<Looking> {
-  const found = await Promise.all(hosts.map(async (host) => ({ host, found: await discoverMachine(host, signal) })));
-  return { found, machines: Promise.all(found.map(async (entry) => ({ ...entry, facts: await inspectMachine(entry.host, entry.found, signal) }))) };
+async function lookAt(hosts: readonly Host[], awaited: AwaitedMachines, signal: AbortSignal): Promise<Looking> {
+  const found = await Promise.all(hosts.map(async (host) => ({ host, found: await awaited.answerOf(host.target.name, discoverMachine(host, signal)) })));
+  const inspect = async (entry: Omit<Looked, 'facts'>): Promise<Looked> => ({
+    ...entry,
+    facts: await awaited.answerOf(entry.host.target.name, inspectMachine(entry.host, entry.found, signal)),
+  });
+  return { found, machines: Promise.all(found.map(inspect)) };
 }
 
 /** Asks the machines in order until one answers. */

@@ -2,6 +2,7 @@ import type { ReportJson } from '../../contract/report.ts';
 import { reportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import { pollUntil } from '../../util/poll.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
@@ -38,7 +39,7 @@ export async function verifyApplied(request: VerifyRequest, { verify = verifyClu
   try {
     return await pollUntil(check, {
       what: 'the checks of verify to pass',
-      deadlineMs: SETTLES_WITHIN_MS,
+      deadlineMs: scaled(SETTLES_WITHIN_MS),
       everyMs: LOOK_EVERY_MS,
       signal: request.signal,
       ...(clock !== undefined && { clock }),

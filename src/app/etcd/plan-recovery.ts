@@ -1,6 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
 import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import { laneId } from '../../plan/plan.ts';
 import { planRecovery, recoveryProbes } from '../../planners/recover/plan-recovery.ts';
 import type { Survival } from '../../planners/recover/plan-recovery.ts';
@@ -79,7 +80,7 @@ async function lookUntilSettled({ clock, ...context }: RecoveryContext & { reado
     snapshot = await observeSettled(recoveryProbes, context);
     return isJustFailing(snapshot) ? undefined : true;
   };
-  const time = { deadlineMs: SETTLE_MS, everyMs: LOOK_EVERY_MS, signal: context.signal, ...(clock !== undefined && { clock }) };
+  const time = { deadlineMs: scaled(SETTLE_MS), everyMs: LOOK_EVERY_MS, signal: context.signal, ...(clock !== undefined && { clock }) };
   try {
     await pollUntil(again, { what: 'the cluster to work or to stop', ...time });
   } catch (error) {

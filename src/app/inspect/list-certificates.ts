@@ -12,7 +12,6 @@ import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { copyProbes } from '../keys/copied-logins.ts';
-import { LOOK_PATIENCE_MS } from '../look/look-at-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
@@ -32,11 +31,12 @@ export interface CertificatesRequest {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
+  readonly onProgress?: (line: string) => void;
 }
 
 /** The certificates in the files of every node. Asks no API server, so it also works after they have expired. */
-export async function listCertificates({ cluster, fleet, signal }: CertificatesRequest): Promise<CertificateListJson> {
-  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], { signal, controlPlanes: [], patienceMs: LOOK_PATIENCE_MS });
+export async function listCertificates({ cluster, fleet, signal, onProgress }: CertificatesRequest): Promise<CertificateListJson> {
+  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], { signal, controlPlanes: [], onProgress });
   return certificateListOf(expectedOf(cluster), { hosts }, new Date());
 }
 

@@ -24,7 +24,7 @@ import { verifyFindings, verifyProbes } from '../../rules/verify/verify-rules.ts
 import { ChannelOf } from '../../util/channel.ts';
 import { count } from '../../util/count.ts';
 import { readinessOf } from '../look/api-readiness.ts';
-import { LOOK_PATIENCE_MS, runsApiServer } from '../look/look-at-fleet.ts';
+import { HEAD_START_MS, runsApiServer } from '../look/look-at-fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { observePodView } from '../look/observe-pod-view.ts';
@@ -74,7 +74,7 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
   const [snapshot, reach, first] = await Promise.all([
-    observeFleet(fleet, probes, { signal, controlPlanes, patienceMs: LOOK_PATIENCE_MS, onHost }).finally(() => apiServers.end()),
+    observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() => apiServers.end()),
     observeReach(fleet, targets, signal),
     observeFromPods(request, expected, apiServers),
   ]);

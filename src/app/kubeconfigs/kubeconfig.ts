@@ -10,6 +10,7 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { notWritten } from '../files/not-written.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
@@ -91,7 +92,7 @@ async function kubeconfigThrough(node: ClusterNode, cluster: Cluster, host: Host
 
 /** Prints admin.conf if the API server answers at exactly this address. The content is never in an argument or another file. */
 function healthyAdminConf(server: string, endpointHost: string): string {
-  const check = kubectl('--server', server, '--tls-server-name', endpointHost, '--request-timeout=5s', 'get', '--raw', '/readyz');
+  const check = kubectl('--server', server, '--tls-server-name', endpointHost, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
 if [ -f ${quote(ADMIN_CONF)} ] && ${check} >/dev/null 2>&1; then cat ${quote(ADMIN_CONF)}; fi`;
 }

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { AppError } from '../../errors/app-error.ts';
 import type { RunFence, Lock } from '../../engine/ports.ts';
 import type { Host, LockAnswer, LockHolder } from '../../hosts/host.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { isOursAndDead, lockedBy, ownerOfThisProcess } from './lock-owner.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
@@ -92,7 +93,7 @@ async function takeAll(claims: readonly Claim[], clock: PollClock | undefined, s
 
 /** Releases the locks with these numbers. Locks on unreachable hosts expire. */
 async function release(claims: readonly Claim[]): Promise<void> {
-  await Promise.allSettled(claims.map(({ host, holder }) => host.unlock(holder(), AbortSignal.timeout(TTL_MS))));
+  await Promise.allSettled(claims.map(({ host, holder }) => host.unlock(holder(), AbortSignal.timeout(scaled(TTL_MS)))));
 }
 
 async function takeOne({ host, seen, holder, onHeld }: Claim, clock: PollClock | undefined, signal: AbortSignal): Promise<void> {
@@ -125,7 +126,7 @@ function stale(host: Host, { seen, last }: { readonly seen: number; readonly las
 
 function renewEvery(claims: readonly Claim[], lost: AbortController): () => void {
   const renew = async (): Promise<void> => {
-    const answers = await Promise.allSettled(claims.map(({ host, holder }) => host.lock(holder(), AbortSignal.timeout(TTL_MS))));
+    const answers = await Promise.allSettled(claims.map(({ host, holder }) => host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))));
     if (answers.some((answer) => answer.status === 'fulfilled' && !answer.value.taken)) lost.abort();
   };
   const timer = setInterval(() => void renew(), RENEW_EVERY_MS);

@@ -10,6 +10,7 @@ import type { PollClock } from '../../util/poll.ts';
 import { askForMembers, askForOverview } from './observe-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import { sharedLook } from './shared-look.ts';
 
 /** Enough time for an API server to start, or for its etcd to elect a leader. */
@@ -63,7 +64,7 @@ export class ClusterReader {
    * Returns a control plane whose own API server is ready, if possible an idle one. Waits if none is ready. Throws `cluster-unreachable` if none is ready in
    * time.
    */
-  async pick(signal: AbortSignal, busy: ReadonlySet<LaneId>, { deadlineMs = PICK_DEADLINE_MS, except, onWaiting = () => undefined }: PickOptions = {}): Promise<LaneId> {
+  async pick(signal: AbortSignal, busy: ReadonlySet<LaneId>, { deadlineMs = scaled(PICK_DEADLINE_MS), except, onWaiting = () => undefined }: PickOptions = {}): Promise<LaneId> {
     // If another step is asking a control plane, it will probably take it.
     const load = (lane: LaneId): number => (busy.has(lane) ? 2 : Number(this.#asked.has(lane)));
     const idleFirst = this.#lanes.filter((lane) => lane !== except).sort((a, b) => load(a) - load(b));

@@ -31,7 +31,7 @@ export type Fleet = ReadonlyMap<LaneId, Host>;
 export async function observeFleet(
   fleet: Fleet,
   requests: readonly ProbeRequest[],
-  { signal, ...options }: Pick<FleetLook<ClusterFacts>, 'controlPlanes' | 'signal' | 'patienceMs' | 'onHost'>,
+  { signal, ...options }: Pick<FleetLook<ClusterFacts>, 'controlPlanes' | 'signal' | 'headStartMs' | 'onHost' | 'onProgress'>,
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
   const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);

@@ -7,7 +7,7 @@ import type { LaneId } from '../../plan/plan.ts';
 import { collectRuns, runningScripts } from '../locks/collect-runs.ts';
 import type { RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
-import { LOOK_PATIENCE_MS } from './look-at-fleet.ts';
+import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
 import { takeOverLocks } from '../locks/take-over.ts';
@@ -35,9 +35,8 @@ export interface SettledLook extends SettleContext {
  * of an earlier run also cause `locked`.
  */
 export async function observeSettled(probes: readonly ProbeRequest[], context: SettledLook, looksLeft = MOST_LOOKS): Promise<Snapshot> {
-  const { fleet, controlPlanes, signal } = context;
-  // A plan that is only shown reports what it could not see. A plan that will run waits for slow machines.
-  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, patienceMs: context.collect === true ? undefined : LOOK_PATIENCE_MS });
+  const { fleet, controlPlanes, signal, onProgress } = context;
+  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: context.collect === true ? undefined : HEAD_START_MS });
   const running = runningScripts(snapshot);
   // A plan that is only shown may be made during another run while none of its scripts is running. A plan that will run would be stale.
   const isConcerned = (lane: LaneId): boolean => context.collect === true || running.some((script) => script.lane === lane);

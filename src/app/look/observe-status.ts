@@ -33,7 +33,11 @@ export interface StatusLook {
 /** Looks at every machine and at the cluster. Parts that do not answer in time are unknown. */
 export function observeStatus({ fleet, controlPlanes, probes, signal, patienceMs = PATIENCE_MS, mostMs = MOST_MS }: StatusLook): Promise<StatusSnapshot> {
   return lookAtFleet({
-    ...{ fleet, controlPlanes, signal, patienceMs, mostMs },
+    fleet,
+    controlPlanes,
+    signal,
+    headStartMs: patienceMs,
+    budget: { patienceMs, mostMs },
     readHost: (lane, host, stop) => observeHost(host, [...probes(lane), ...CONTROL_PLANE_TRACES], stop),
     readCluster: readView,
   });

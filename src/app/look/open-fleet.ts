@@ -13,7 +13,7 @@ export interface OpenFleet extends AsyncDisposable {
   readonly reach: Reach;
 }
 
-/** Connection timeout of commands that only look. Commands that change machines use the timeout of ssh. */
+/** Connection timeout of commands that only look. Commands that change machines wait twice as long. */
 const LOOK_CONNECT_SECONDS = 5;
 
 export interface FleetAccess {

@@ -36,7 +36,13 @@ function ofFile({ name, role, address }: ExpectedNode, node: NodeFact | undefine
   const fact = hostOfNode(snapshot, name);
   const host = fact.state === 'known' ? fact.value : undefined;
   return {
-    ...{ name, role, address, inFile: true, ...standingOf(node), reached: host !== undefined },
+    name,
+    role,
+    address,
+    inFile: true,
+    ...standingOf(node),
+    reached: host !== undefined,
+    ...(fact.state !== 'known' && fact.code === 'slow' && { slow: true }),
     components: [...(role === 'worker' || host === undefined ? [] : staticPods(host)), ...ofEveryNode(host, node)],
     ...lastSnapshotOf(host),
     ...uploadsOf(host),

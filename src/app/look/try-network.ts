@@ -8,6 +8,7 @@ import type { Listening } from '../../facts/network/parse-network.ts';
 import { parseDialled, parseListening } from '../../facts/network/parse-network.ts';
 import type { Observed } from '../../facts/observed.ts';
 import type { Host } from '../../hosts/host.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import type { PortSettings } from '../../model/node-ports.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
@@ -67,7 +68,7 @@ async function dialAll({ fleet, parts, nodes, signal, now = Date.now }: TryNetwo
 
 /** Also runs after an interruption, or if the answer was lost. A listener that cannot be stopped ends by itself. */
 async function stopListeners({ fleet, nodes }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
-  const signal = AbortSignal.timeout(STOP_TIMEOUT_MS);
+  const signal = AbortSignal.timeout(scaled(STOP_TIMEOUT_MS));
   const mayListen = newOnes(nodes).filter(({ name }) => !listeners.has(name) || listeners.get(name)?.pid !== undefined);
   const stop = (name: string): Promise<string> => read(fleet, name, stopListeningScript(nonce), { signal, timeoutMs: STOP_TIMEOUT_MS });
   await Promise.allSettled(mayListen.map(({ name }) => stop(name)));

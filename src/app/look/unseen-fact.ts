@@ -14,7 +14,9 @@ export function unseenFact(error: unknown, signal: AbortSignal): Fact<never> {
   if (signal.aborted || !(error instanceof AppError) || OF_THIS_MACHINE.has(error.code)) throw error;
   const unreachable = { state: 'unreachable', why: error.message, advice: adviceOf(error).join('\n') } as const;
   if (error.code === 'sudo-refused') return { ...unreachable, code: error.code };
-  return error.code === 'host-unreachable' ? unreachable : unknown(error.message);
+  if (error.code === 'host-unreachable') return unreachable;
+  const isLate = error.code === 'remote-failed' && error.retry === 'safe';
+  return isLate ? { ...unreachable, state: 'unknown' } : unknown(error.message);
 }
 
 /** Advice for one of several errors in a report: the machine's own words, then the hint. */

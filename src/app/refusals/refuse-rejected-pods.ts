@@ -4,6 +4,7 @@ import type { Host } from '../../hosts/host.ts';
 import type { DeployPlan } from '../../planners/step-types.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 
 const TIMEOUT_MS = 30_000;
 const NAMESPACE = 'kube-system';
@@ -24,7 +25,7 @@ const IS_REJECTION = /webhook|forbidden|denied|exceeded quota/i;
  */
 export async function refuseRejectedPods({ steps }: Pick<DeployPlan, 'steps'>, host: Host, signal: AbortSignal): Promise<void> {
   if (!steps.some(({ actions }) => actions.some(({ action }) => kindOf(action).startsPods()))) return;
-  const create = kubectl('--request-timeout=20s', 'create', '--dry-run=server', '--validate=false', '--output', 'name', '--filename', '-');
+  const create = kubectl(timeFlag('--request-timeout', 20), 'create', '--dry-run=server', '--validate=false', '--output', 'name', '--filename', '-');
   const answer = await host.read(`${OWN_API_SERVER}\nprintf '%s' ${quote(JSON.stringify(POD))} | ${create} 2>&1 || :`, { signal, timeoutMs: TIMEOUT_MS });
   const why = answer.trim().split('\n').at(-1) ?? '';
   if (!IS_REJECTION.test(why) || why.includes('does not support dry run')) return;

@@ -11,6 +11,7 @@ import type { PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { packedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { laneId } from '../../plan/plan.ts';
 import { leftOutOf } from '../../planners/step-types.ts';
@@ -90,7 +91,7 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
       emit,
       limits: { lanes: LANES },
       gateEveryMs: GATE_EVERY_MS,
-      deadlineMs: ({ deadlineMs }) => deadlineMs,
+      deadlineMs: ({ deadlineMs }) => scaled(deadlineMs),
       slotsOf,
       ...(planned.given !== undefined && { given: planned.given }),
       ...(context.clock !== undefined && { clock: context.clock }),

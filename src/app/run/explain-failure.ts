@@ -12,6 +12,7 @@ import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines } from '../../rules/diagnosis/trouble-lines.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { RESTARTED } from '../../hosts/run-outcome.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 
 /** Timeout of the script on the machine. Each of its commands has a shorter one. */
 const SCRIPT_MS = 10_000;
@@ -34,7 +35,7 @@ export interface FailureWorld {
 }
 
 /** Looks at the nodes of a failure and, through a control plane, at the cluster. If nothing is seen in time, the error stays as it is. */
-export function explainFailures({ fleet, controlPlanes, deadlineMs = DEADLINE_MS }: FailureWorld): Explainer {
+export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEADLINE_MS) }: FailureWorld): Explainer {
   const look: Explainer['look'] = (lane, error, signal) => {
     if (!isAboutNode(error)) return undefined;
     const inTime = AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);

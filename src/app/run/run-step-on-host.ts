@@ -7,6 +7,7 @@ import type { Artifact } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ActionEvent, RunFence, Outputs } from '../../engine/ports.ts';
 import type { Host, RunRequest } from '../../hosts/host.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import type { DeployStep } from '../../planners/step-types.ts';
 import { acceptSlot } from './accept-slot.ts';
@@ -76,7 +77,7 @@ function aboutAction({ actions }: DeployStep, index: number): { readonly what?: 
   if (planned === undefined) return {};
   const kind = kindOf(planned.action);
   const { usualSeconds, mostSeconds } = kind.lasts();
-  return { what: kind.words(), ...(usualSeconds !== undefined && { usualMs: usualSeconds * 1000 }), ...(mostSeconds !== undefined && { mostMs: mostSeconds * 1000 }) };
+  return { what: kind.words(), ...(usualSeconds !== undefined && { usualMs: usualSeconds * 1000 }), ...(mostSeconds !== undefined && { mostMs: scaled(mostSeconds * 1000) }) };
 }
 
 /** Steps that provide secrets run attached to the connection, and keep nothing on the host. All other steps survive a lost connection. */

@@ -13,6 +13,7 @@ import { SharingRecord } from './sharing-record.ts';
 import type { SharesOptions } from './shares.ts';
 import { Shares } from './shares.ts';
 import type { PackedFile } from '../../hosts/packed-file.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 
 export interface ExchangeOptions extends SharesOptions {
   readonly packing: PackedArtifacts;
@@ -162,7 +163,7 @@ export class FileExchange {
     const { sha256 } = blob;
     const isKept = this.#coming.get(sha256)?.has(lane) === true;
     if (this.#holders.has(sha256)) this.#reach.tellSent(lane);
-    using watch = new StallWatch(SLOW_MS);
+    using watch = new StallWatch(scaled(SLOW_MS));
     watch.signal.addEventListener('abort', () => {
       this.#coming.get(sha256)?.delete(lane);
       this.#startNext();
@@ -172,7 +173,7 @@ export class FileExchange {
       signal,
       onProgress: (sentBytes, totalBytes) => {
         isWhole = sentBytes >= copySize(blob);
-        watch.goesOn(sentBytes < totalBytes ? 0 : VERIFY_MS);
+        watch.goesOn(sentBytes < totalBytes ? 0 : scaled(VERIFY_MS));
         onProgress(sha256, sentBytes, totalBytes);
       },
       onDamaged: (copy) => this.#discard(sha256, copy),

@@ -1,4 +1,5 @@
 import type { Host } from '../../hosts/host.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 import { SHARE_PORT } from '../../model/node-ports.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import type { SharingRecord } from './sharing-record.ts';
@@ -59,14 +60,14 @@ export class Shares {
     const others = new Set([...this.#pending.values()].flatMap((lanes) => [...lanes]));
     const allowed = [...others].flatMap((other) => (other === lane ? [] : (this.#neighbours.get(other)?.address ?? [])));
     const request = { runId: this.#runId, address: own.address, port: SHARE_PORT, allowed };
-    this.#reach.opened(lane, await host.share(request, AbortSignal.timeout(CALL_MS)).catch(() => 'unable' as const));
+    this.#reach.opened(lane, await host.share(request, AbortSignal.timeout(scaled(CALL_MS))).catch(() => 'unable' as const));
   }
 
   /** A server that cannot be stopped ends with the run's lock. */
   arrived(file: string, lane: LaneId): void {
     this.#pending.get(file)?.delete(lane);
     if ([...this.#pending.values()].some((lanes) => lanes.size > 0)) return;
-    for (const { host } of this.#opened.values()) host.unshare(this.#runId, AbortSignal.timeout(CALL_MS)).catch(() => undefined);
+    for (const { host } of this.#opened.values()) host.unshare(this.#runId, AbortSignal.timeout(scaled(CALL_MS))).catch(() => undefined);
     this.#opened.clear();
   }
 }

@@ -4,7 +4,7 @@ import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { answer } from '../terminal.ts';
+import { answer, say } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';
 
 export interface CertsFlags extends CommonFlags, FileFlag, SudoFlags {}
@@ -12,7 +12,7 @@ export interface CertsFlags extends CommonFlags, FileFlag, SudoFlags {}
 export async function certs(this: CliContext, { file, ...sudo }: CertsFlags): Promise<void> {
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const { listCertificates } = await this.verbs.certs();
-    const list = await listCertificates({ cluster: loaded.cluster, fleet, signal: this.interruption.signal });
+    const list = await listCertificates({ cluster: loaded.cluster, fleet, signal: this.interruption.signal, onProgress: (line) => say(this.terminal, line) });
     answer(this.terminal, list, renderCertificates);
     if (list.unknown.length > 0) exitWith(this, exitCodes.unreachable);
   });

@@ -1,4 +1,5 @@
 import { command, quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
 import { NODES_PATH, overviewSections } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
@@ -47,7 +48,7 @@ const SECTIONS: readonly ScriptSection[] = [
 
 /** Chooses the first kubeconfig that the API server accepts. `kc` uses it. */
 function chooser({ server, kubeconfigs }: ClusterAccess): string {
-  const options = command('--server', server, '--tls-server-name', SERVER_NAME, '--request-timeout=8s', '--cache-dir', '/run/kubewright/kubectl-cache');
+  const options = command('--server', server, '--tls-server-name', SERVER_NAME, timeFlag('--request-timeout', 8), '--cache-dir', '/run/kubewright/kubectl-cache');
   return [
     `kc() { kubectl --kubeconfig "$k" ${options} "$@"; }`,
     `for k in ${kubeconfigs.map(quote).join(' ')}; do [ -f "$k" ] && why=$(${raw(NODES_PATH)} 2>&1 >"$d/tried") && break; k=; done`,
@@ -57,7 +58,16 @@ function chooser({ server, kubeconfigs }: ClusterAccess): string {
 
 function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess): readonly ScriptSection[] {
   const program = `e=$(command -v etcdctl) || e=/proc/${pid ?? 'none'}/root/usr/local/bin/etcdctl; [ -x "$e" ] || { echo 'no etcdctl was found, on the machine or in the image of its member' >&2; exit 127; }`;
-  const options = command(`--endpoints=${endpoints}`, `--cacert=${caFile}`, `--cert=${certFile}`, `--key=${keyFile}`, '--dial-timeout=2s', '--command-timeout=5s', '-w', 'json');
+  const options = command(
+    `--endpoints=${endpoints}`,
+    `--cacert=${caFile}`,
+    `--cert=${certFile}`,
+    `--key=${keyFile}`,
+    timeFlag('--dial-timeout', 2),
+    timeFlag('--command-timeout', 5),
+    '-w',
+    'json',
+  );
   // Environment variables for etcdctl on this machine must not change the command.
   const ask = (...words: readonly string[]): string => `${program}\nenv -i PATH="$PATH" "$e" ${options} ${command(...words)}`;
   return etcdMemberSections(ask);

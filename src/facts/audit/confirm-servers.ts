@@ -1,4 +1,5 @@
 import { command, quote } from '../../shell/quote.ts';
+import { limitWord } from '../../shell/time-limit.ts';
 import { hostOfServer } from './addresses.ts';
 import type { Discovered } from './parse-discovered.ts';
 
@@ -20,7 +21,20 @@ export function confirmServersScript(machine: Pick<Discovered, 'kubeletConfig'>,
     const port = /:(\d+)$/.exec(server)?.[1] ?? '443';
     const host = hostOfServer(server);
     const place = `${SERVER_NAME}:443:${host.includes(':') ? `[${host}]` : host}:${port}`;
-    const curl = ['curl', '-s', '--noproxy', '*', '--connect-timeout', String(CONNECT_SECONDS), '-m', String(ANSWER_SECONDS), '--cacert', caFileOf(machine), '--connect-to', place];
+    const curl = [
+      'curl',
+      '-s',
+      '--noproxy',
+      '*',
+      '--connect-timeout',
+      limitWord(CONNECT_SECONDS),
+      '-m',
+      limitWord(ANSWER_SECONDS),
+      '--cacert',
+      caFileOf(machine),
+      '--connect-to',
+      place,
+    ];
     return `${command(...curl, '-o', '/dev/null', `https://${SERVER_NAME}/version`)} 2>/dev/null </dev/null && echo ${quote(server)}`;
   });
   return ['export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...asked, 'true'].join('\n');

@@ -1,5 +1,6 @@
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
+import { limitWord, timeFlag } from '../../shell/time-limit.ts';
 import { KUBELET_FLAGS } from '../kubernetes-paths.ts';
 import { LISTENERS } from '../preflight/preflight-script.ts';
 import type { ScriptSection } from '../section-script.ts';
@@ -40,7 +41,7 @@ const CONDITION =
   '{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\\n"}}{{end}}{{end}}{{end}}';
 
 /** Asks the API server on this node, if there is one. */
-const ask = (...words: readonly string[]): string => `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n${kubectl('--request-timeout=4s', ...words)}`;
+const ask = (...words: readonly string[]): string => `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n${kubectl(timeFlag('--request-timeout', 4), ...words)}`;
 
 const QUESTIONS: readonly ScriptSection[] = [
   { name: 'services', shell: command('systemctl', 'show', '--no-pager', '-p', 'Id,LoadState,ActiveState,SubState,Result,NRestarts', ...SERVICES) },
@@ -61,7 +62,7 @@ const QUESTIONS: readonly ScriptSection[] = [
 
 const bounded = ({ name, shell }: ScriptSection): ScriptSection => ({
   name,
-  shell: `${command('timeout', '-k', '1', String(SECTION_SECONDS), 'sh', '-c', shell)} | tail -c ${SECTION_BYTES}`,
+  shell: `${command('timeout', '-k', '1', limitWord(SECTION_SECONDS), 'sh', '-c', shell)} | tail -c ${SECTION_BYTES}`,
 });
 
 /** A script that asks a node why something failed there. It changes nothing. */

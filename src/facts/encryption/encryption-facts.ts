@@ -1,6 +1,7 @@
 import { encryptionConfig } from '../../model/encryption-config.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 
 /** How a control plane encrypts Secrets. The keys themselves stay on the control plane. */
@@ -29,7 +30,7 @@ export const ENCRYPTION_STATE = `[ -f ${ENCRYPTION_CONFIG} ] && {
   printf 'form|%s\\n' "$(sed 's|${SECRET}|"secret": "${HIDDEN}"|' ${ENCRYPTION_CONFIG} | sha256sum | cut -d' ' -f1)"
   sed -n 's/^ *"name": "\\(key-[0-9a-f]\\{8\\}\\)",$/key|\\1/p' ${ENCRYPTION_CONFIG}
   ${OWN_API_SERVER}
-  ${kubectl('--request-timeout=10s', 'get', '--raw', '/metrics')} | sed -n 's/^${METRIC}{.*[{,]hash="sha256:\\([0-9a-f]\\{64\\}\\)".* 1$/loaded|\\1/p'
+  ${kubectl(timeFlag('--request-timeout', 10), 'get', '--raw', '/metrics')} | sed -n 's/^${METRIC}{.*[{,]hash="sha256:\\([0-9a-f]\\{64\\}\\)".* 1$/loaded|\\1/p'
 }`;
 
 export function parseEncryption(text: string): EncryptionFacts {

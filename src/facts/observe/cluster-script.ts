@@ -3,6 +3,7 @@ import { apiPathOf } from '../addon-objects.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, etcdctl, kubectl } from '../../shell/kubectl.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
@@ -28,9 +29,9 @@ const SHARED_CONFIG_MAPS = [
 ] as const;
 
 /** Shorter than the time limit of commands that only look. If an API server hangs, kubectl can therefore report it. */
-const TIMEOUT = '--request-timeout=5s';
+const TIMEOUT = timeFlag('--request-timeout', 5);
 /** Time that an unreachable member costs before it counts as not healthy. On a busy control plane, even a healthy member may need seconds. */
-const members = (...words: readonly string[]): string => etcdctl('--command-timeout=5s', '-w', 'json', ...words);
+const members = (...words: readonly string[]): string => etcdctl(timeFlag('--command-timeout', 5), '-w', 'json', ...words);
 /** kubectl selects fields where only parts of objects may leave the host. */
 const get = (...words: readonly string[]): string => kubectl(TIMEOUT, 'get', ...words);
 

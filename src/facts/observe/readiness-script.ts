@@ -1,6 +1,7 @@
 import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { OWN_DIRECTORY } from '../section-script.ts';
 
 const ANSWER_SECONDS = 5;
@@ -16,11 +17,11 @@ export function askReadiness(server: string | undefined): string {
   const other = server === undefined ? [] : ['--server', server];
   return `${server === undefined ? '' : `own=${quote(server.replace('https://', ''))}`}
 ${OWN_API_SERVER}
-${apiGet('/readyz')} --max-time ${ANSWER_SECONDS} 2> /dev/null
+${apiGet('/readyz')} --max-time ${limit(ANSWER_SECONDS)} 2> /dev/null
 case $? in
   0) ;;
   ${NOT_READY}) echo no ;;
-  *) ${kubectl(`--request-timeout=${ANSWER_SECONDS}s`, 'get', '--raw', '/readyz', ...other)} 2> /dev/null || echo no ;;
+  *) ${kubectl(timeFlag('--request-timeout', ANSWER_SECONDS), 'get', '--raw', '/readyz', ...other)} 2> /dev/null || echo no ;;
 esac`;
 }
 

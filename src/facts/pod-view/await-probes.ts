@@ -1,6 +1,7 @@
 import { NODE_PRESSURES } from '../cluster-facts.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { ScriptSection } from '../section-script.ts';
 
 /** How long a control plane may wait for results from all nodes. */
@@ -32,7 +33,7 @@ export const silentSection = (unable: readonly string[]): ScriptSection => ({
 ${unable.length === 0 ? '' : `printf '%s\\n' ${unable.map(quote).join(' ')}`}
 while IFS='|' read -r node addresses rest; do
   case ${quote(` ${unable.join(' ')} `)} in *" $node "*) continue ;; esac
-  ( curl -sk --noproxy '*' -o /dev/null --connect-timeout ${KUBELET_CONNECT_SECONDS} --max-time ${KUBELET_CONNECT_SECONDS * 2} "https://\${addresses%% *}:${KUBELET_PORT}/healthz" || echo "$node" ) & batch="$batch $!"
+  ( curl -sk --noproxy '*' -o /dev/null --connect-timeout ${limit(KUBELET_CONNECT_SECONDS)} --max-time ${limit(KUBELET_CONNECT_SECONDS * 2)} "https://\${addresses%% *}:${KUBELET_PORT}/healthz" || echo "$node" ) & batch="$batch $!"
   n=$((n + 1)); [ $((n % ${NODES_AT_ONCE})) -ne 0 ] || { wait $batch; batch=; }
 done < "$d/nodes"
 wait $batch`,
@@ -47,7 +48,7 @@ wait $batch`,
 export function waitingFunctions({ seconds, secondsUnready }: PodViewPatience): string {
   return `is_silent() { grep -qxF -- "$1" "$d/silent"; }
 takes_none() { case "$1" in ${NODE_PRESSURES.map((pressure) => `*${pressure}*`).join('|')}) ;; *) return 1 ;; esac; }
-seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then echo ${secondsUnready}; else echo ${seconds}; fi; }`;
+seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
 /** Number of looks before the script asks why there are no pods at all. The controller normally creates them within a second. */
@@ -86,7 +87,7 @@ export function awaitMetrics(nodes: number): string {
   return `n=0; most=$(seconds_to_wait); wanted=${nodes}
 [ ! -s "$d/silent" ] || wanted=$(cut -d'|' -f1 "$d/nodes" | grep -cvxFf "$d/silent")
 while :; do
-  out=$(${kubectl('--request-timeout=5s', 'top', 'nodes', '--no-headers')} 2>&1); code=$?
+  out=$(${kubectl(timeFlag('--request-timeout', 5), 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
   [ -s "$d/silent" ] && [ -e "$d/asked.exit" ] && break
   n=$((n + 1)); [ "$n" -lt "$most" ] || break

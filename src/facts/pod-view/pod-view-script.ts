@@ -1,6 +1,7 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { PodViewPatience } from './await-probes.ts';
 import { NODES, awaitMetrics, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
 import { encodeDnsQuery } from './dns-query.ts';
@@ -57,12 +58,12 @@ END {
 const ASK_FROM = `ask_from() {
   mkfifo "$d/forward.$2"; exec 3<> "$d/forward.$2"
   ( trap 'kill "$k"' TERM; ${inNamespace('port-forward', '--address', '127.0.0.1')} "pod/$2" :${PROBE_PORT} >&3 2> "$d/forward.$2.error" & k=$!; wait "$k"; echo ended >&3 ) & forward=$!
-  line=$(timeout 10 head -n 1 <&3)
+  line=$(timeout ${limit(10)} head -n 1 <&3)
   port=\${line#*127.0.0.1:}; port=\${port%% *}
   case "$port" in
     ''|*[!0-9]*) printf '%s|forward|1|%s\\n' "$1" "$(tail -n 1 "$d/forward.$2.error" | base64 -w0)"; kill "$forward" 2>/dev/null; return ;;
   esac
-  if [ -s "$d/silent" ]; then seconds=${ANSWER_SECONDS_SILENT}; else seconds=${ANSWER_SECONDS}; fi
+  if [ -s "$d/silent" ]; then seconds=${limit(ANSWER_SECONDS_SILENT)}; else seconds=${limit(ANSWER_SECONDS)}; fi
   n=0; asked=
   while IFS='|' read -r query question; do
     n=$((n + 1))

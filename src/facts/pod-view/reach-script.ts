@@ -2,6 +2,7 @@ import { command } from '../../shell/quote.ts';
 import { CLUSTER_CA } from '../kubernetes-paths.ts';
 import { OWN_DIRECTORY, sectionsShell } from '../section-script.ts';
 import { API_PROXY_SOCKET } from '../../shell/remote-paths.ts';
+import { limit, limitWord } from '../../shell/time-limit.ts';
 
 /** Servers that a host must ask. */
 export interface ReachTargets {
@@ -20,7 +21,7 @@ const FIRST_CHECK_TRIES = 32;
 /** The name resolves to the address only for this question. The certificate is therefore verified as for any client of the endpoint. */
 function readyz({ endpointHost, apiPort }: ReachTargets, address: string): string {
   return command(
-    ...['curl', '-sS', '--noproxy', '*', '--connect-timeout', String(API_CONNECT_SECONDS), '--max-time', String(API_TIMEOUT_SECONDS), '--cacert', CLUSTER_CA],
+    ...['curl', '-sS', '--noproxy', '*', '--connect-timeout', limitWord(API_CONNECT_SECONDS), '--max-time', limitWord(API_TIMEOUT_SECONDS), '--cacert', CLUSTER_CA],
     ...['--resolve', `${endpointHost}:${apiPort}:${address}`, '-w', '\\n%{http_code}', `https://${endpointHost}:${apiPort}/readyz`],
   );
 }
@@ -28,9 +29,9 @@ function readyz({ endpointHost, apiPort }: ReachTargets, address: string): strin
 /** Right after a start or reload, HAProxy reports servers as up that it has not checked yet (`INI`). */
 const PROXY = `n=0
 while :; do
-  out=$(printf 'show stat\\n' | ${command('socat', '-t', '2', '-', `UNIX-CONNECT:${API_PROXY_SOCKET}`)}) || exit $?
+  out=$(printf 'show stat\\n' | ${command('socat', '-t', limitWord(2), '-', `UNIX-CONNECT:${API_PROXY_SOCKET}`)}) || exit $?
   case "$out" in *INI,*) ;; *) break ;; esac
-  n=$((n + 1)); [ "$n" -lt ${FIRST_CHECK_TRIES} ] || break
+  n=$((n + 1)); [ "$n" -lt ${limit(FIRST_CHECK_TRIES)} ] || break
   sleep 0.25
 done
 printf '%s\\n' "$out"`;

@@ -1,5 +1,7 @@
 import { kubectl } from '../../shell/kubectl.ts';
+import type { Word } from '../../shell/quote.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { ProbeRun } from './probe-manifest.ts';
 import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION } from './probe-manifest.ts';
 
@@ -14,7 +16,7 @@ const path = (key: string): string => key.replaceAll('.', String.raw`\.`);
 const STANDING = `jsonpath={.metadata.labels.${path(RUN_LABEL)}}|{.metadata.annotations.${path(THROUGH_ANNOTATION)}}|{.metadata.creationTimestamp}|{.metadata.deletionTimestamp}`;
 
 /** Shell that deletes the namespace of only this run. `run` is shell. */
-export function deleteNamespaceOf(run: string, ...options: readonly string[]): string {
+export function deleteNamespaceOf(run: string, ...options: readonly Word[]): string {
   return `${kubectl('delete', 'namespaces', ...options, '--selector')} "${RUN_LABEL}"=${run}`;
 }
 
@@ -28,10 +30,10 @@ export function takeNamespace({ through }: ProbeRun): string {
   return `if ! ${create} 2>/dev/null; then
   there=$(${kubectl('get', 'namespace', PROBE_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) || exit 1
   run=\${there%%|*}; rest=\${there#*|}; asks=\${rest%%|*}; rest=\${rest#*|}; since=\${rest%%|*}; goes=\${rest#*|}
-  if [ -n "$there" ] && [ -z "$goes" ] && [ "$asks" != ${quote(through)} ] && [ $(($(date +%s) - $(date -d "$since" +%s))) -lt ${LEFT_AFTER_SECONDS} ]; then
+  if [ -n "$there" ] && [ -z "$goes" ] && [ "$asks" != ${quote(through)} ] && [ $(($(date +%s) - $(date -d "$since" +%s))) -lt ${limit(LEFT_AFTER_SECONDS)} ]; then
     printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}
   fi
-  [ -z "$there" ] || ${deleteNamespaceOf('"$run"', '--timeout=60s')} || exit 1
+  [ -z "$there" ] || ${deleteNamespaceOf('"$run"', timeFlag('--timeout', 60))} || exit 1
   ${create} || exit 1
 fi`;
 }

@@ -1,6 +1,7 @@
 import type { Role } from '../../model/cluster.ts';
 import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { manifestPath } from '../kubernetes-paths.ts';
 import { OWN_DIRECTORY, sectionsShell } from '../section-script.ts';
 import { MEMBER_LIST } from './member-list.ts';
@@ -33,7 +34,7 @@ function clientsShell(minor: string): string {
     `log=$(sed -n 's/^ *- *"\\{0,1\\}--audit-log-path=\\([^"]*\\)"\\{0,1\\} *$/\\1/p' ${manifestPath('kube-apiserver')} | head -n 1)`,
     `[ -f "$log" ] || { echo 'its API server writes no audit log' >&2; exit 1; }`,
     `old=; if grep -qF ${quote(`removed_release="${minor}"`)} "$d/apis"; then old=$(ls -t "\${log%.*}"-* 2> /dev/null || :); fi`,
-    `export log old; { timeout ${LOG_SECONDS} sh -c ${quote(all)}; echo "exit $?"; } | grep -E ${quote(`"k8s.io/removed-release":"${minor.replace('.', '\\.')}"|^exit `)} | ${FIELDS} | sort -u | head -n ${MOST_CLIENTS}`,
+    `export log old; { timeout ${limit(LOG_SECONDS)} sh -c ${quote(all)}; echo "exit $?"; } | grep -E ${quote(`"k8s.io/removed-release":"${minor.replace('.', '\\.')}"|^exit `)} | ${FIELDS} | sort -u | head -n ${MOST_CLIENTS}`,
   ].join('\n');
 }
 

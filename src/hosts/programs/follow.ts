@@ -1,4 +1,5 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { program } from './prelude.ts';
 
 /**
@@ -18,13 +19,13 @@ kw_await() {
 kw_follow() {
   read -r run token nonce secs < "$dir/params"
   kw_begin "$nonce"
-  kw_await 500 pid
+  kw_await ${limit(500)} pid
   if [ ! -e "$dir/exit" ] && kw_alive; then
     tail -c "+$(($1 + 1))" -f -s 0.02 --pid="$pid" "$dir/out"
   else
     tail -c "+$(($1 + 1))" "$dir/out"
   fi
-  kw_await 1000 ''
+  kw_await ${limit(1000)} ''
   read -r outcome < "$dir/exit"
   case $outcome in
     fenced) kw_end fenced "$(cat "$STATE/lock.json")" ;;

@@ -1,5 +1,7 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
+import { FACTOR_VARIABLE } from '../../shell/time-limit.ts';
+import { timeoutFactor } from '../timeout-factor.ts';
 
 /**
  * Functions for all programs. `end` is the nonce of the request. The answer is between the `##kw-run` and `##kw-end` lines with this nonce. Everything else
@@ -50,7 +52,15 @@ export const DIGEST_FUNCTION = `kw_digest() { if command -v openssl > /dev/null;
 
 /** The environment, directories and functions at the start of every program. */
 export function prelude(layout: HostLayout): string {
-  const settings = [`PATH=${quote(layout.path)}`, 'LC_ALL=C', 'export PATH LC_ALL', 'umask 077', `RUN=${quote(layout.runDir)}`, `STATE=${quote(layout.stateDir)}`];
+  const settings = [
+    `PATH=${quote(layout.path)}`,
+    'LC_ALL=C',
+    'export PATH LC_ALL',
+    'umask 077',
+    `RUN=${quote(layout.runDir)}`,
+    `STATE=${quote(layout.stateDir)}`,
+    `${FACTOR_VARIABLE}=${timeoutFactor()}`,
+  ];
   return `${settings.join('\n')}\n${FUNCTIONS.trim()}\n${FENCE.trim()}`;
 }
 
@@ -59,11 +69,14 @@ export function program(layout: HostLayout, body: string): string {
   return `{\n${prelude(layout)}\n${body.trim()}\n}`;
 }
 
+/** Starts a script with only the variables that every script gets, and those that follow. */
+export const SCRIPT_ENVIRONMENT = `env -i PATH="$PATH" HOME=/root ${FACTOR_VARIABLE}="$${FACTOR_VARIABLE}"`;
+
 /**
  * Runs the script in `$text` in a separate shell, with an empty environment and no standard input. The script is in no file and in no argument. `$secs` is its
  * deadline. Further variables follow as words.
  */
 export function runText(variables: string): string {
   const shell = `sh -c 'eval "exec </dev/null\n$(cat)"'`;
-  return `printf '%s\\n' "$text" | timeout -k 5 "$secs" env -i PATH="$PATH" HOME=/root ${variables} ${shell}`;
+  return `printf '%s\\n' "$text" | timeout -k 5 "$secs" ${SCRIPT_ENVIRONMENT} ${variables} ${shell}`;
 }

@@ -1,5 +1,6 @@
 import { LOAD_SHELL } from '../frame.ts';
 import { SSH_FAILED } from '../ssh-process.ts';
+import { timeoutFactor } from '../timeout-factor.ts';
 
 export const KEY_LENGTH = 24;
 
@@ -14,10 +15,10 @@ export const doneMark = (key: string): string => `##kw-done ${key}\n`;
  * The random key comes before each frame. A program may leave input unread, and that must never run as the next program.
  * Each program has its own process group if the host has `setsid`, because `kw_own_part` ends that of a dead upload. If a signal ends it, the session ends like a lost connection.
  */
-export const SERVE_PROGRAM = `{
+export const serveProgram = (): string => `{
 read -r key || exit 1
 own_group=$(command -v setsid)
-while [ "$(exec timeout ${IDLE_SECONDS} head -c ${KEY_LENGTH})" = "$key" ]; do
+while [ "$(exec timeout ${IDLE_SECONDS * timeoutFactor()} head -c ${KEY_LENGTH})" = "$key" ]; do
   $own_group ${LOAD_SHELL}
   status=$?
   [ "$status" -le 128 ] || exit ${SSH_FAILED}

@@ -1,5 +1,6 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { prelude, program } from './prelude.ts';
 
 /** The unit that exists as long as a host shares files. Its end removes everything else. */
@@ -96,7 +97,7 @@ SHARE=${quote(shareDir(layout))}
 read -r end run address port length || exit 1
 kw_text "$length"
 kw_begin share
-mkdir -p "$RUN" && exec 8>> "$RUN/share.lock" && flock -w 20 8 || kw_end unable
+mkdir -p "$RUN" && exec 8>> "$RUN/share.lock" && flock -w ${limit(20)} 8 || kw_end unable
 if [ "$(cat "$SHARE/run" 2> /dev/null)" != "$run" ]; then
   systemctl stop ${HOLDER} 1>&2
   mkdir -p "$RUN/share" && printf '%s' "$text" > "$RUN/share/allowed" && printf '%s\\n' ${quote(holderScript(layout))} > "$RUN/share/holder" || kw_end unable

@@ -1,4 +1,5 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
+import { limit } from '../../shell/time-limit.ts';
 import { FOLLOW_FUNCTIONS } from './follow.ts';
 import { program } from './prelude.ts';
 
@@ -74,7 +75,7 @@ trap 'exit 1' HUP INT TERM PIPE
 [ -d "$RUN/runs" ] && [ -d "$STATE" ] || mkdir -p "$RUN/runs" "$STATE" || exit 1
 kw_receive "$runner" "$meta" "$script" "$inputs"
 exec 8>> "$RUN/start.lock"
-flock -w 60 8 || exit 1
+flock -w ${limit(60)} 8 || exit 1
 kw_started || kw_start
 exec 8>&-
 kw_remove "$new"

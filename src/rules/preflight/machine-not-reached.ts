@@ -9,7 +9,7 @@ export const machineNotReached = definePreflightRule({
   grades: 'if the machine is already a node, kubewright reports that it was not seen, and continues with the others',
   title: 'the machine is unreachable',
   why: 'kubewright cannot change it, and steps that need it would never start',
-  fix: 'check address, SSH key and host key with the ssh command shown',
+  fix: 'check that the machine is on, and check its address, the SSH key and the host key',
   judge: (view) => [
     ...view.nodes.flatMap(({ name }): readonly Verdict[] => {
       const host = hostOfNode(view.snapshot, name);

@@ -1,0 +1,22 @@
+import type { Expansion } from './quote.ts';
+
+/** The variable in which every script of a look or a step gets the user's factor for time limits. */
+export const FACTOR_VARIABLE = 'KW_FACTOR';
+
+/**
+ * Shell for a time limit in seconds, multiplied by the user's factor. The node calculates it, so a plan is the same with any factor.
+ * `seconds` is a number or a shell variable. Files that stay on a node never get a factor, and use plain numbers.
+ */
+export function limit(seconds: number | `$${string}`): string {
+  return `$((${seconds} * \${${FACTOR_VARIABLE}:-1}))`;
+}
+
+/** The same limit as a word of `command`. */
+export function limitWord(seconds: number): Expansion {
+  return { shell: limit(seconds) };
+}
+
+/** A flag of kubectl or etcdctl with such a limit: `--request-timeout=5s`. */
+export function timeFlag(flag: `--${string}`, seconds: number): Expansion {
+  return { shell: `${flag}=${limit(seconds)}s` };
+}
