@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { clusterFileSchema } from './schema.ts';
+import { ANCHOR_KEY_PATTERN } from './yaml-aliases.ts';
 
 const VERSION = 'properties/spec/properties/kubernetes/properties/version';
 
@@ -13,8 +14,8 @@ export function clusterFileJsonSchema(minors: readonly string[]): Readonly<Recor
     // The schema of the input, where keys with a default may be missing.
     io: 'input',
     override: ({ jsonSchema, path }) => {
-      if (path.join('/') === VERSION) jsonSchema.pattern = `^(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
+      if (path.join('/') === VERSION) jsonSchema.pattern = `^v?(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
     },
   });
-  return { $schema, title: 'kubewright cluster file', ...schema };
+  return { $schema, title: 'kubewright cluster file', ...schema, patternProperties: { [ANCHOR_KEY_PATTERN]: { description: 'holds anchors, and has no effect itself' } } };
 }

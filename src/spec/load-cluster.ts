@@ -1,6 +1,7 @@
 import type { Minor } from '../catalogue/release.ts';
 import type { Cluster, SecretSource } from '../model/cluster.ts';
 import { mergedSettings } from '../model/known-settings.ts';
+import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
 import type { Origins } from './origins.ts';
 import { originsOf } from './origins.ts';
@@ -50,7 +51,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const told = schemaFindings(issues, raw);
   const refused = new Set(told.map(({ path }) => formatPath(path)));
   const { minors } = options;
-  const minor = minors.find((each) => right.spec?.kubernetes?.version?.startsWith(`${each.minor}.`));
+  const minor = minors.find((each) => plainVersion(right.spec?.kubernetes?.version ?? '').startsWith(`${each.minor}.`));
   const settings = minor?.settings ?? mergedSettings(minors.map((each) => each.settings));
   const context = { minors, minor, settings, written, isRefused: (path: DocumentPath) => refused.has(formatPath(path)) };
   const findings = [...told, ...allChecks.flatMap((check) => check(right, context))];

@@ -37,7 +37,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'yaml-tab': ['spec:\n¦\tnodes: []\n'],
   'yaml-pasted': ['¦```yaml\nkind: Cluster\n```\n', clusterText({ metadata: 'name:¦\u00A0demo' })],
   'yaml-duplicate-key': [clusterText({ metadata: 'name: demo\n  ¦name: other' })],
-  'yaml-alias': [clusterText({ metadata: 'name: ¦*other' }), clusterText({ metadata: 'name: &other ¦demo' })],
+  'yaml-alias': [clusterText({ metadata: 'name: ¦*other' }), clusterText({ metadata: '&m { name: ¦*m }' }), clusterText({ metadata: '{ <<: ¦demo }' })],
   'yaml-tag': [clusterText({ metadata: 'name: !!str ¦demo' }), clusterText({ metadata: 'name: !secret ¦demo' })],
   'yaml-key': ['? ¦[a]\n: b\n', clusterText({ metadata: 'name: demo\n  ¦__proto__: {}' })],
 
@@ -56,7 +56,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'address-unusable': [nodes('{ name: cp-1, address: ¦127.0.0.1, role: control-plane }'), nodes('{ name: cp-1, address: ¦224.0.0.1, role: control-plane }')],
   'address-duplicate': [nodes(controlPlane(1), '{ name: w-1, address: ¦10.0.0.11, role: worker }')],
 
-  'version-invalid': [clusterText({ version: '¦v1.36.3' }), clusterText({ version: '¦latest' })],
+  'version-invalid': [clusterText({ version: '¦v1.36' }), clusterText({ version: '¦latest' })],
   'version-unknown': [clusterText({ version: '¦1.34.9' })],
 
   'policy-without-flannel': [network('plugin: none, policy: ¦enabled')],

@@ -13,8 +13,6 @@ const error = (meaning: string, why: string, fix: string): ProblemCodeEntry => (
 const warning = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'warning', meaning, why, fix });
 const form = (says: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'error', meaning: `a value ${says}`, why, fix, says });
 
-const NO_SHARING = 'each value must be at its own place, which decides its scope and its position in messages';
-
 /** The only registry of problems in cluster files. The documentation is generated from it. */
 export const problemCodes = {
   'file-empty': error('the file is empty', 'a cluster file is one YAML map', 'start from examples/minimal.yaml'),
@@ -25,7 +23,11 @@ export const problemCodes = {
   'yaml-tab': error('a line is indented with a tab', 'YAML allows only spaces for indentation', 'indent with spaces'),
   'yaml-pasted': error('the file contains characters from another program', 'they came with copied or merged text, and are not YAML', 'remove them'),
   'yaml-duplicate-key': error('a map has the same key twice', 'only one of the two values could apply', 'keep one of the two'),
-  'yaml-alias': error('the file uses an anchor or an alias', NO_SHARING, 'write the value at each place'),
+  'yaml-alias': error(
+    'an anchor, an alias or a merge key cannot be resolved',
+    'an alias needs a complete value with its anchor earlier in the file, << takes only maps, and all aliases together may stand for 2 MiB',
+    'correct it, or write the value itself',
+  ),
   'yaml-tag': error('the file uses a YAML tag', 'only the schema decides the type of a value', 'write the value without the tag'),
   'yaml-key': error('a key is not a plain word', 'keys are names', 'write a plain key'),
 

@@ -1,8 +1,9 @@
 import { isScalar } from 'yaml';
 import { hidesStructure, pastedMarks } from './pasted-marks.ts';
 import type { Problem } from './problem.ts';
+import { expandAliases } from './yaml-aliases.ts';
 import type { LocatedDocument, ParsedYaml, YamlDocument } from './yaml-document.ts';
-import { parseYaml } from './yaml-document.ts';
+import { parseYaml, withLineFeeds } from './yaml-document.ts';
 import type { TextPlace } from './yaml-problems.ts';
 import { refusedNodes, syntaxProblems, textProblem } from './yaml-problems.ts';
 
@@ -17,7 +18,7 @@ export type ReadDocument =
 export function readDocument(text: string, file: string): ReadDocument {
   const sizeBytes = Buffer.byteLength(text);
   if (sizeBytes > LARGEST_BYTES) return { problems: [textProblem('file-too-large', { file, lines: parseYaml('').lines }, 0, `the file has ${sizeBytes} bytes`)] };
-  const content = text.startsWith(BYTE_ORDER_MARK) ? text.slice(BYTE_ORDER_MARK.length) : text;
+  const content = withLineFeeds(text.startsWith(BYTE_ORDER_MARK) ? text.slice(BYTE_ORDER_MARK.length) : text);
   const parsed = parseYaml(content);
   const place = { file, lines: parsed.lines };
   const pasted = hidesStructure(parsed.documents) ? pastedMarks(content, place) : [];
@@ -26,7 +27,9 @@ export function readDocument(text: string, file: string): ReadDocument {
   if (refused !== undefined) return { problems: [refused] };
   const [document] = parsed.documents;
   if (document === undefined || isEmpty(document)) return { problems: [textProblem('file-empty', place, 0, 'the file is empty')] };
-  const problems = [...syntaxProblems(document, place), ...refusedNodes(document, place)];
+  const written = [...syntaxProblems(document, place), ...refusedNodes(document, place)];
+  const ofAliases = document.errors.length === 0 ? expandAliases(document).problems : [];
+  const problems = [...written, ...ofAliases.map(({ code, offset, message }) => textProblem(code, place, offset, message))];
   const isReadable = problems.every(({ code }) => code === 'secret-value' || code === 'interpolation-refused');
   return isReadable ? { located: { file, document, lines: parsed.lines }, raw: document.toJS(), problems } : { problems };
 }

@@ -3,6 +3,7 @@ import { isIPv4Address, parseRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { roles } from '../model/cluster.ts';
+import { plainVersion } from '../util/plain-version.ts';
 import { isAgeRecipient } from './age-recipient.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
@@ -203,7 +204,9 @@ const backup = z.strictObject({
 
 const spec = z.strictObject({
   kubernetes: z.strictObject({
-    version: form('version-invalid', (text) => /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(text)).describe('exact release, like 1.36.3. A newer one upgrades the cluster'),
+    version: form('version-invalid', (text) => /^v?(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(text))
+      .overwrite(plainVersion)
+      .describe('exact release, like 1.36.3 or v1.36.3. A newer one upgrades the cluster'),
   }),
   endpoint: z.strictObject({ mode: z.literal('local').default('local').describe('local: a proxy on every node forwards to healthy control planes') }).prefault({}),
   network: network.prefault({}),

@@ -36,6 +36,11 @@ export function parseYaml(text: string): ParsedYaml {
   return { documents: [...composer.compose(read.tokens)], lines };
 }
 
+/** YAML also ends a line at a CR without LF, but the parser does not. Positions stay the same. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r(?!\n)/g, '\n');
+}
+
 /** Line and column of an offset. Both count from 1. */
 export function positionOf(lines: LineCounter, offset: number): Position {
   const { line, col } = lines.linePos(offset);

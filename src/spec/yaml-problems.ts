@@ -1,5 +1,5 @@
 import type { LineCounter, Node, Scalar, YAMLError, YAMLMap } from 'yaml';
-import { isAlias, isMap, isNode, isScalar, visit } from 'yaml';
+import { isMap, isNode, isScalar, visit } from 'yaml';
 import type { Problem } from './problem.ts';
 import { toProblem } from './problem.ts';
 import type { ProblemCode } from './problem-codes.ts';
@@ -18,9 +18,9 @@ type Report = (code: ProblemCode, message: string) => Problem;
 const CODES: Partial<Record<YAMLError['code'], { readonly code: ProblemCode; readonly message: string }>> = {
   TAB_AS_INDENT: { code: 'yaml-tab', message: 'a line is indented with a tab' },
   NON_STRING_KEY: { code: 'yaml-key', message: 'a key is not plain text' },
-  BAD_ALIAS: { code: 'yaml-alias', message: 'an alias is used' },
-  ALIAS_PROPS: { code: 'yaml-alias', message: 'an alias is used' },
-  MULTIPLE_ANCHORS: { code: 'yaml-alias', message: 'an anchor is used' },
+  BAD_ALIAS: { code: 'yaml-alias', message: 'an anchor or an alias has no name' },
+  ALIAS_PROPS: { code: 'yaml-alias', message: 'an alias has an anchor or a tag' },
+  MULTIPLE_ANCHORS: { code: 'yaml-alias', message: 'a value has two anchors' },
   MULTIPLE_TAGS: { code: 'yaml-tag', message: 'a tag is used' },
 };
 const SUBSTITUTION = /\$\{[^}]*\}|\{\{.*?\}\}/;
@@ -40,7 +40,7 @@ export function syntaxProblems(document: YamlDocument, place: TextPlace): readon
   });
 }
 
-/** Reports valid YAML that a cluster file may not contain: duplicate keys, anchors, aliases, tags, substitution, secrets. */
+/** Reports valid YAML that a cluster file may not contain: duplicate keys, tags, substitution, secrets. */
 export function refusedNodes(document: YamlDocument, place: TextPlace): readonly Problem[] {
   const problems: Problem[] = [];
   visit(document, (_key, node) => {
@@ -51,12 +51,7 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
 }
 
 function refusedNode(node: Node, report: Report): readonly Problem[] {
-  if (isAlias(node)) return [report('yaml-alias', 'an alias is used')];
-  return [
-    ...('anchor' in node && node.anchor !== undefined ? [report('yaml-alias', 'an anchor is used')] : []),
-    ...(node.tag === undefined ? [] : [report('yaml-tag', 'a tag is used')]),
-    ...(isScalar(node) ? refusedText(node, report) : []),
-  ];
+  return [...(node.tag === undefined ? [] : [report('yaml-tag', 'a tag is used')]), ...(isScalar(node) ? refusedText(node, report) : [])];
 }
 
 function refusedKeys(map: YAMLMap, place: TextPlace): readonly Problem[] {

@@ -2,7 +2,7 @@ import type { CST } from 'yaml';
 import { Lexer, Parser } from 'yaml';
 
 /** Maximum depth of maps and lists. A cluster file has six levels, and a kubelet setting in it has a few more. */
-const DEEPEST = 64;
+export const DEEPEST = 64;
 
 export type Tokens = { readonly tokens: readonly CST.Token[] } | { readonly tooDeepAt: number };
 

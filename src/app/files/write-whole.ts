@@ -19,7 +19,7 @@ export interface WriteOptions {
  * Writes a file atomically: readers see either the old or the new one. Follows symbolic links, also to a file that does not exist yet. Passes on errors of the
  * file system.
  */
-export async function writeWhole(path: string, text: string, { mode, replace, keeps }: WriteOptions): Promise<void> {
+export async function writeWhole(path: string, text: string | Uint8Array, { mode, replace, keeps }: WriteOptions): Promise<void> {
   const file = replace ? await fileBehind(path) : path;
   const old = replace ? await stat(file).catch(allowMissing) : undefined;
   // As root, a rename would replace even /dev/null.

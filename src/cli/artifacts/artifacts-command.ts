@@ -1,4 +1,5 @@
 import { buildRouteMap } from '@stricli/core';
+import { plainVersion } from '../../util/plain-version.ts';
 import { buildCommand } from '../help/build-command.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
@@ -13,7 +14,7 @@ import { parseFolder } from '../flags/parse-folder.ts';
 const kubernetesFlag = {
   kubernetes: {
     kind: 'parsed',
-    parse: String,
+    parse: plainVersion,
     proposeCompletions: proposeKubernetesVersions,
     optional: true,
     placeholder: 'VERSION',

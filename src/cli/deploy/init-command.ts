@@ -1,3 +1,4 @@
+import { plainVersion } from '../../util/plain-version.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { InitFlags } from './init.ts';
@@ -17,6 +18,7 @@ export const initCommand = buildCommand<InitFlags, []>({
       identityFile: { ...text, optional: true, placeholder: 'FILE', brief: 'private key; by default ssh chooses' },
       kubernetesVersion: {
         ...text,
+        parse: plainVersion,
         proposeCompletions: proposeKubernetesVersions,
         optional: true,
         placeholder: 'VERSION',

@@ -65,6 +65,8 @@ describe('nodes of a cluster file', () => {
       ),
     ],
     ['lines that end as on Windows', 'spec:\r\n  nodes:\r\n  - name: a\r\n    address: 10.0.0.1\r\n  - name: b\r\n    address: 10.0.0.2\r\n'],
+    ['lines that end with CR', 'spec:\r  nodes:\r  - name: a\r    address: 10.0.0.1\r  - name: b\r    address: 10.0.0.2\r'],
+    ['anchors', 'spec:\n  nodes:\n  - &a\n    name: a\n    address: 10.0.0.1\n  - &b { <<: *a, name: b, address: 10.0.0.2 }\n'],
     ['a byte order mark and no last newline', '\uFEFFspec:\n  nodes:\n  - name: a\n    address: 10.0.0.1\n  - name: b\n    address: 10.0.0.2'],
   ])('what is added and removed again leaves %s as it was', (_, text) => {
     const more = edited(text, add({ name: 'c', address: '10.0.0.3' }));
@@ -81,8 +83,50 @@ describe('nodes of a cluster file', () => {
     expect(editNodes(BLOCK, [{ edit: 'remove', name: 'w-3' }])).toEqual({ ok: false, why: 'it has no node w-3. Its nodes: cp-1, w-1, w-2' });
     expect(editNodes(BLOCK, [add({ name: 'w-1', address: '10.0.0.1' })])).toEqual({ ok: false, why: 'it already has a node w-1' });
     expect(editNodes('spec: {}', [w4])).toMatchObject({ ok: false });
-    const anchored = 'spec:\n  nodes:\n  - &a { name: a, address: &x 10.0.0.1 }\n  - { name: b, address: *x }\n';
-    expect(editNodes(anchored, [{ edit: 'remove', name: 'a' }])).toMatchObject({ ok: false, why: expect.stringContaining('cannot edit') });
+    const dangling = 'spec:\n  nodes:\n  - { name: a, address: 10.0.0.1 }\n  - { name: b, address: *x }\n';
+    expect(editNodes(dangling, [{ edit: 'remove', name: 'a' }])).toMatchObject({ ok: false, why: expect.stringContaining('cannot be resolved') });
+    const dashAlone = 'spec:\n  nodes:\n  -\n    name: a\n  - { name: b }\n';
+    expect(editNodes(dashAlone, [{ edit: 'remove', name: 'a' }])).toMatchObject({ ok: false, why: expect.stringContaining('cannot edit') });
+  });
+});
+
+describe('nodes with anchors', () => {
+  const FIRST = '    - &worker\n      name: w-1\n      address: &at 10.0.0.21\n      role: worker\n      labels: &labels { disk: ssd }\n';
+  const FILE = `x-ssh: &ssh { host: gate.example.com, port: 2200 }
+spec:
+  nodes:
+${FIRST}    - <<: *worker # second
+      name: w-2
+      address: 10.0.0.22
+      ssh: *ssh
+    - { <<: *worker, name: w-3, address: 10.0.0.23 }
+    - { name: cp-1, address: 10.0.0.11, labels: *labels }
+  notes: [*at]
+`;
+
+  it('hand their anchors on when they leave, without their name and address', () => {
+    expect(edited(FILE, { edit: 'remove', name: 'w-1' })).toBe(
+      FILE.replace(FIRST, '').replace('*worker #', '&worker { role: worker, labels: { disk: ssd } } #').replace('*labels', '{ disk: ssd }').replace('*at', '10.0.0.21'),
+    );
+  });
+
+  it('change nothing else if no other place gets the value', () => {
+    expect(edited(FILE, { edit: 'set', name: 'w-1', field: 'name', value: 'w-9' })).toBe(FILE.replace('w-1', 'w-9'));
+    expect(edited(FILE, { edit: 'remove', name: 'w-3' })).toBe(FILE.replace(/.*w-3.*\n/, ''));
+    expect(edited(FILE, w4)).toBe(FILE.replace('  notes', '    - { name: w-4, address: 10.0.0.24, role: worker }\n  notes'));
+  });
+
+  it('leave the old address to other places', () => {
+    const text = edited(FILE, { edit: 'set', name: 'w-1', field: 'address', value: '10.0.0.91' });
+    expect(text).toContain('address: &at 10.0.0.91\n');
+    expect(text).toContain('notes: [10.0.0.21]');
+  });
+
+  it('get their own value where they shared one', () => {
+    const replace = { edit: 'add', node: { name: 'w-2', address: '10.0.0.92' }, mayReplace: true } as const;
+    expect(edited(FILE, replace)).toBe(FILE.replace('10.0.0.22', '10.0.0.92').replace('*ssh', '{ host: 10.0.0.92, port: 2200 }'));
+    const merged = 'x-old: &old { address: 10.0.0.21 }\nspec:\n  nodes:\n  - <<: *old\n    name: w-1\n';
+    expect(edited(merged, { edit: 'set', name: 'w-1', field: 'address', value: '10.0.0.91' })).toBe(merged.replace('- <<', '- address: 10.0.0.91\n    <<'));
   });
 });
 

@@ -1,10 +1,15 @@
 import type { Node, YAMLSeq } from 'yaml';
-import { isAlias, isMap, isScalar, isSeq, stringify } from 'yaml';
+import { isAlias, isSeq } from 'yaml';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import { parseYaml } from '../yaml-document.ts';
+import { valueAt } from '../document-path.ts';
+import type { AliasUse } from '../yaml-aliases.ts';
+import { expandAliases } from '../yaml-aliases.ts';
+import { parseYaml, withLineFeeds } from '../yaml-document.ts';
 import type { YamlDocument } from '../yaml-document.ts';
 import { addedItem, withoutItem } from './list-items.ts';
+import { withMovedAnchors } from './moved-anchors.ts';
 import type { NodeEdit, NodeEditResult } from './node-edit.ts';
+import { withField } from './set-field.ts';
 
 type Entry = Readonly<Record<string, unknown>> & { readonly ssh?: { readonly host?: unknown } | null };
 type Tree = { readonly spec?: { readonly nodes?: readonly Entry[] } } | null;
@@ -12,34 +17,37 @@ type Tree = { readonly spec?: { readonly nodes?: readonly Entry[] } } | null;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 /**
- * Changes the list of nodes in a cluster file. Only the text of these nodes changes. Comments, blank lines and quotes stay. Fails if the new text would not
- * have exactly these changes, for example if nodes are written with anchors.
+ * Changes the list of nodes in a cluster file. Only the text of these nodes changes. Comments, blank lines and quotes stay. If other places use an anchor
+ * of such a node, they keep their values. Fails if the new text would not have exactly these changes.
  */
 export function editNodes(text: string, edits: readonly NodeEdit[]): NodeEditResult {
-  let edited = text;
+  let edited = withLineFeeds(text);
   for (const edit of edits) {
     const result = editNode(edited, edit);
     if (!result.ok) return result;
     edited = result.text;
   }
-  return { ok: true, text: edited };
+  const endsLinesWithCr = text.includes('\r') && !text.includes('\n');
+  return { ok: true, text: endsLinesWithCr ? edited.replaceAll('\n', '\r') : edited };
 }
 
 function editNode(given: string, wish: NodeEdit): NodeEditResult {
   const mark = given.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : '';
   const text = given.slice(mark.length);
-  const document = onlyDocument(text);
-  const list = document?.getIn(['spec', 'nodes']);
-  if (document === undefined || !isSeq<Node>(list) || list.items.length === 0) return { ok: false, why: 'it has no list of nodes under spec.nodes' };
-  const before = document.toJS() as Tree;
-  const nodes = before?.spec?.nodes ?? [];
-  const names = nodes.map((node) => node['name']);
+  const list = listIn(text);
+  if (list === undefined || list.items.length === 0) return { ok: false, why: 'it has no list of nodes under spec.nodes' };
+  const before = expanded(text);
+  if (before === undefined) return { ok: false, why: 'it has an alias that cannot be resolved. To see it, run kubewright plan' };
+  const nodes = before.tree?.spec?.nodes ?? [];
+  const names = nodes.map((node) => valueAt(node, ['name']));
   const edit = forNames(wish, names);
   const why = whyNot(names, edit);
   if (why !== undefined) return { ok: false, why };
   const index = names.indexOf(subjectOf(edit));
-  const result = spliced(text, { list, index, edit });
-  if (result === undefined || !isExactly(result, wantedTree(before, edit, index))) return { ok: false, why: 'kubewright cannot edit the form of its list of nodes' };
+  const change = { index, edit, wanted: wantedTree(before.tree, edit, index) };
+  const item = list.items[index];
+  const result = changed(text, change) ?? (item && changed(withMovedAnchors(text, item, before.uses), change));
+  if (result === undefined) return { ok: false, why: 'kubewright cannot edit the form of its list of nodes' };
   const following = sshHostEdit(nodes[index], edit);
   return following === undefined ? { ok: true, text: mark + result } : editNode(mark + result, following);
 }
@@ -70,36 +78,49 @@ function onlyDocument(text: string): YamlDocument | undefined {
   return documents.length === 1 && document !== undefined && document.errors.length === 0 ? document : undefined;
 }
 
-interface Place {
-  readonly list: YAMLSeq<Node>;
-  readonly index: number;
-  readonly edit: NodeEdit;
+/** The list of nodes as it is written. */
+function listIn(text: string): YAMLSeq<Node> | undefined {
+  const document = onlyDocument(text);
+  const written = document?.getIn(['spec', 'nodes']);
+  const list = document !== undefined && isAlias(written) ? written.resolve(document) : written;
+  return isSeq<Node>(list) ? list : undefined;
 }
 
-function spliced(text: string, { list, index, edit }: Place): string | undefined {
+/** The values of a text, and its aliases. Undefined if it cannot be read. */
+function expanded(text: string): { readonly tree: Tree; readonly uses: readonly AliasUse[] } | undefined {
+  const document = onlyDocument(text);
+  if (document === undefined) return undefined;
+  const { problems, uses } = expandAliases(document);
+  return problems.length === 0 ? { tree: document.toJS() as Tree, uses } : undefined;
+}
+
+interface Change {
+  readonly index: number;
+  readonly edit: NodeEdit;
+  readonly wanted: Tree;
+}
+
+/** The text after the change. Undefined unless it has exactly the wanted values. */
+function changed(text: string, change: Change): string | undefined {
+  const list = listIn(text);
+  const result = list && spliced(text, list, change);
+  const after = result === undefined ? undefined : expanded(result);
+  return after !== undefined && canonicalJson(after.tree) === canonicalJson(change.wanted) ? result : undefined;
+}
+
+function spliced(text: string, list: YAMLSeq<Node>, { index, edit, wanted }: Change): string | undefined {
   if (edit.edit === 'add') return addedItem(text, list, { ...edit.node });
   if (edit.edit === 'remove') return withoutItem(text, list, index);
-  const item = list.items[index];
-  const value = isMap(item) ? item.getIn(edit.field.split('.'), true) : undefined;
-  if (!isScalar(value) || isAlias(value) || !value.range) return undefined;
-  const [start, end] = value.range;
-  const quote = /^["']/.exec(text.slice(start, end))?.[0];
-  const words = quote === undefined ? stringify(edit.value, { lineWidth: 0 }).trimEnd() : `${quote}${edit.value}${quote}`;
-  return text.slice(0, start) + words + text.slice(end);
+  return withField(text, list.items[index], edit.field.split('.'), wanted?.spec?.nodes?.[index]);
 }
 
 /** The values that the file must have after the change. */
-function wantedTree(tree: Tree, edit: NodeEdit, index: number): unknown {
+function wantedTree(tree: Tree, edit: NodeEdit, index: number): Tree {
   const nodes = tree?.spec?.nodes ?? [];
-  const changed = edit.edit === 'add' ? [...nodes, edit.node] : edit.edit === 'remove' ? nodes.toSpliced(index, 1) : nodes.with(index, withValue(nodes[index], edit));
-  return { ...tree, spec: { ...tree?.spec, nodes: changed } };
+  const after = edit.edit === 'add' ? [...nodes, { ...edit.node }] : edit.edit === 'remove' ? nodes.toSpliced(index, 1) : nodes.with(index, withValue(nodes[index], edit));
+  return { ...tree, spec: { ...tree?.spec, nodes: after } };
 }
 
 function withValue(node: Entry | undefined, { field, value }: Extract<NodeEdit, { edit: 'set' }>): Entry {
   return field === 'ssh.host' ? { ...node, ssh: { ...node?.ssh, host: value } } : { ...node, [field]: value };
-}
-
-function isExactly(text: string, wanted: unknown): boolean {
-  const document = onlyDocument(text);
-  return document !== undefined && canonicalJson(document.toJS()) === canonicalJson(wanted);
 }

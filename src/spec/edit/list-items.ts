@@ -1,15 +1,15 @@
-import type { Node, YAMLSeq } from 'yaml';
+import type { Node, Range, YAMLSeq } from 'yaml';
 import { isMap, isScalar, stringify } from 'yaml';
 
 /** Removes one item of a list from a text. Comments above the item stay. Returns undefined if that is not possible. */
 export function withoutItem(text: string, { items, flow }: YAMLSeq<Node>, index: number): string | undefined {
-  const range = items[index]?.range;
+  const range = rangeOf(text, items[index]);
   if (!range) return undefined;
   if (flow !== true) {
     const { start, end } = linesOf(text, range);
     return isDash(text.slice(start, range[0])) ? text.slice(0, start) + text.slice(end) : undefined;
   }
-  const next = items[index + 1]?.range;
+  const next = rangeOf(text, items[index + 1]);
   const before = items[index - 1]?.range;
   if (next) return text.slice(0, range[0]) + text.slice(next[0]);
   return before ? text.slice(0, before[1]) + text.slice(range[1]) : text.slice(0, range[0]) + text.slice(range[1]);
@@ -18,7 +18,7 @@ export function withoutItem(text: string, { items, flow }: YAMLSeq<Node>, index:
 /** Adds an item at the end of a list in a text, in the same style as the last item. */
 export function addedItem(text: string, list: YAMLSeq<Node>, value: Readonly<Record<string, unknown>>): string | undefined {
   const last = list.items.at(-1);
-  const range = last?.range;
+  const range = rangeOf(text, last);
   if (last === undefined || !range) return undefined;
   if (list.flow === true) {
     const before = list.items.at(-2)?.range;
@@ -33,6 +33,13 @@ export function addedItem(text: string, list: YAMLSeq<Node>, value: Readonly<Rec
   const item = lead + body.split('\n').join(newline + ' '.repeat(lead.length));
   const isOpen = end > 0 && text[end - 1] !== '\n';
   return text.slice(0, end) + (isOpen ? newline : '') + item + (isOpen ? '' : newline) + text.slice(end);
+}
+
+/** The range of an item. It starts at the item's anchor, if that has one. */
+function rangeOf(text: string, item: Node | undefined): Range | undefined {
+  if (!item?.range) return undefined;
+  const [start, ...ends] = item.range;
+  return [item.anchor === undefined ? start : text.lastIndexOf(`&${item.anchor}`, start), ...ends];
 }
 
 const isDash = (lead: string): boolean => /^ *- +$/.test(lead);
@@ -62,5 +69,11 @@ function nextLine(text: string, at: number): number {
 const isJson = (node: Node): boolean => isMap(node) && isScalar(node.items[0]?.key) && node.items[0].key.type === 'QUOTE_DOUBLE';
 
 function oneLine(value: Readonly<Record<string, unknown>>, asJson: boolean): string {
-  return asJson ? JSON.stringify(value) : stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd();
+  return asJson ? JSON.stringify(value) : flowText(value);
+}
+
+/** A value on one line, in a form that is right in both styles of maps and lists. */
+export function flowText(value: unknown): string {
+  const list = stringify([value], { collectionStyle: 'flow', lineWidth: 0, aliasDuplicateObjects: false }).trim();
+  return list.includes('\n') ? JSON.stringify(value) : list.slice(1, -1).trim();
 }
