@@ -41,19 +41,19 @@ const HOW_TO_GIVE = 'give the password with --ask-sudo-password, --sudo-password
 const rightFor = ({ user }: HostTarget): string => `let ${user} run every command as root there (with visudo: ${user} ALL=(ALL:ALL) ALL), or log in as root (ssh.user)`;
 
 const WRONG: Refusal = {
-  pattern: /incorrect password attempt|try again/i,
+  pattern: /incorrect (password|authentication) attempt|try again/i,
   words: ({ user }) => `rejected the sudo password of ${user}. kubewright tried it once`,
   hint: (target) => `test it with ${manualCommand(target, 'sudo -k -v')}. Then ${HOW_TO_GIVE}`,
 };
 
 /** sudo prints this only after it has accepted the password. */
 const NO_RIGHT: Refusal = {
-  pattern: /not in the sudoers file|is not allowed to|may not run sudo|not permitted|account validation failure/i,
+  pattern: /not in the sudoers file|is not allowed to|may not run sudo|not permitted|account validation failure|I'm afraid I can't do that/i,
   words: ({ user }) => `does not let ${user} become root with sudo`,
   hint: rightFor,
 };
 
-/** Messages of sudo 1.8 and 1.9. The first match counts. */
+/** Messages of sudo 1.8 and 1.9, and of sudo-rs. The first match counts. */
 const REFUSALS: readonly Refusal[] = [
   NO_RIGHT,
   {
@@ -84,7 +84,7 @@ interface SudoEnd {
 export function sudoFailure(target: HostTarget, { exitCode, stderr }: SudoEnd): AppError | undefined {
   if (!needsSudo(target) || stderr.includes(SUDO_LETS_IN)) return undefined;
   const said = withoutMarks(stderr);
-  const isOfSudo = exitCode === NOT_FOUND || /^(Sorry, |sudo: |.* is not in the sudoers)/m.test(said);
+  const isOfSudo = exitCode === NOT_FOUND || /^(Sorry, |sudo(-rs)?: |.* is not in the sudoers)/m.test(said);
   const refusal = isOfSudo ? REFUSALS.find(({ pattern }) => pattern.test(said)) : undefined;
   return refusal === undefined ? undefined : refused(target, stderr, refusal);
 }

@@ -19,6 +19,8 @@ PATH=${hostLayout.path}
 case $1 in -n) asks=no; shift 2 ;; *) asks=yes prompt=$3; shift 4 ;; esac
 case $(cat ${root}/mode) in
   forbidden) echo 'ops is not in the sudoers file.' >&2; exit 1 ;;
+  sudo-rs) echo "sudo: I'm sorry ops. I'm afraid I can't do that" >&2; exit 1 ;;
+  sudo-rs-0.2.8) echo "sudo-rs: I'm sorry ops. I'm afraid I can't do that" >&2; exit 1 ;;
   free) exec "$@" ;;
   terminal) echo 'sudo: sorry, you must have a tty to run sudo' >&2; exit 1 ;;
 esac
@@ -120,6 +122,15 @@ test.each([
     await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: containing('rejected the sudo password of ops'), details });
   }
   expect(tried()).toEqual([RIGHT]);
+});
+
+test.each([
+  ['sudo-rs', undefined],
+  ['sudo-rs', RIGHT],
+  ['sudo-rs-0.2.8', undefined],
+])('%s rejects a user without rights in its own words, with the password %s', async (mode, password) => {
+  await using opened = open(mode, password);
+  await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: containing('does not let ops become root with sudo') });
 });
 
 const FLEET = ['cp-2', 'w-1'] as const;
