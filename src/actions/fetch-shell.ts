@@ -51,7 +51,7 @@ kw_fetch() {
     if [ "$1" = ${WHOLE} ]; then from=$fetched/file; else from=$fetched/in/$1; fi
     [ -f "$from" ] && [ ! -L "$from" ] || kw_unfetched "holds no $1"
     [ "$(kw_sha "$from")" = "$2" ] || kw_unfetched "gave other bytes than were planned (sha256 $(kw_sha "$from"), not $2): deleted"
-    sync "$from" && mv -f "$from" "${BLOB_DIR}/$2"; shift 2
+    sync -d "$from" && mv -f "$from" "${BLOB_DIR}/$2"; shift 2
   done
   rm -rf "$fetched"
 }`.trim();

@@ -131,7 +131,7 @@ kw_line() {
 }
 kw_seal() {
   kw_ground
-  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); sync ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
+  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); sync -d ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
   kw_sealed "$1"
 }
 kw_keep() {
@@ -158,7 +158,7 @@ kw_ground() {
       kw_line '${LEDGER_CHAINS}' chains '' true '' "$(kw_chains)"
       kw_line '${LEDGER_TABLES}' tables '' true '' "$(kw_tables)"
     } > ${LEDGER}.new
-    sync ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
+    sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
   )
 }
 kw_before() {
@@ -178,7 +178,7 @@ kw_before() {
 # A line that a power cut has halved tells of a change that was never made. An earlier version has ended such lines, so that only whole ones count.
 kw_whole_lines() {
   [ -s ${LEDGER} ] && [ "$(tail -c 1 ${LEDGER} | wc -l)" = 0 ] || return 0
-  (umask 077; sed '$d' ${LEDGER} > ${LEDGER}.new); sync ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
+  (umask 077; sed '$d' ${LEDGER} > ${LEDGER}.new); sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
 }
 kw_has() { grep -aF "$1" ${LEDGER} | grep -qa '"run":"[^"]*"}$'; }
 kw_claim() {
@@ -187,7 +187,7 @@ kw_claim() {
   kw_json "$KW_CLUSTER"; claim="{\\"path\\":\\"$json\\",\\"what\\":\\"cluster\\",\\"sha256\\":\\"$authority"
   case $(grep -a '"what":"cluster"' ${LEDGER} | tail -n 1) in "$claim"*) return 0 ;; esac
   kw_line "$KW_CLUSTER" cluster "$authority" false '' '' >> ${LEDGER}
-  sync ${LEDGER}
+  sync -d ${LEDGER}
 }
 kw_later_trees() {
   for later_tree in ${command(...LATER_TREES)}; do
@@ -204,7 +204,7 @@ kw_ledger() {
   existed=false; backup=; was=
   if [ -z "$is_known" ]; then kw_before "$1" "$2"; fi
   kw_line "$1" "$2" "\${3:-}" "$existed" "$backup" "$was" >> ${LEDGER}
-  sync ${LEDGER}
+  sync -d ${LEDGER}
 }
 kw_mkdir() {
   [ ! -d "$1/" ] || return 0

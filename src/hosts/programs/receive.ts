@@ -51,7 +51,7 @@ kw_own_part() {
 kw_store() {
   rm -f "$blob.pid" "$piece"
   if [ "$(kw_digest < "$part")" != "$sha" ]; then : > "$part"; return 1; fi
-  chmod 0600 "$part" && { [ "$sync" = - ] || sync "$part"; } && mv "$part" "$blob" || kw_unwritable
+  chmod 0600 "$part" && { [ "$sync" = - ] || sync -d "$part"; } && mv "$part" "$blob" || kw_unwritable
 }
 ${UNPACK_FUNCTIONS}
 `.trim();
