@@ -1,11 +1,9 @@
-import type { S3ServiceError, S3mini } from 's3mini';
 import { AppError } from '../../errors/app-error.ts';
 import type { ErrorCode } from '../../errors/codes.ts';
 import { isBucketName } from '../../spec/url-forms.ts';
+import { S3Session, answerIn } from './s3-session.ts';
 
 const SCHEME = 's3://';
-const REQUEST_MS = 300_000;
-const ATTEMPTS = 3;
 
 /** An address in an object store that speaks S3. */
 export function isS3Address(place: string): boolean {
@@ -18,7 +16,7 @@ export interface S3Place {
   /** Without slashes at both ends. Empty for the whole bucket. */
   readonly key: string;
   /** Opens no connection yet. The signal ends all requests. */
-  readonly connect: (signal?: AbortSignal) => Promise<S3mini>;
+  readonly connect: (signal?: AbortSignal) => S3Session;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -38,19 +36,8 @@ export function s3PlaceOf(address: string, env: Environment = process.env): S3Pl
       hint: 'use an access key without a session token, or write the backup to a folder and upload it',
     });
   const region = [env['AWS_REGION'], env['AWS_DEFAULT_REGION']].find((set) => set !== undefined && set !== '') ?? 'us-east-1';
-  const endpoint = `${serverIn(env) ?? `https://s3.${region}.amazonaws.com`}/${bucket}`;
-  const connect = async (signal?: AbortSignal): Promise<S3mini> =>
-    new (await library()).S3mini({ accessKeyId, secretAccessKey, region, endpoint, requestAbortTimeout: REQUEST_MS, ...(signal !== undefined && { fetch: fetchUntil(signal) }) });
-  return { bucket, key: parts.filter((part) => part !== '').join('/'), connect };
-}
-
-/** Loaded only when it is needed. In a checkout whose packages are older than its sources, all other commands still work. */
-async function library(): Promise<{ readonly S3mini: typeof S3mini }> {
-  try {
-    return await import('s3mini');
-  } catch (cause) {
-    throw new AppError('program-missing', 'the npm package s3mini is not installed', { hint: 'install kubewright again, or run make setup in its checkout', cause });
-  }
+  const access = { accessKeyId, secretAccessKey, bucket, region, server: serverIn(env) };
+  return { bucket, key: parts.filter((part) => part !== '').join('/'), connect: (signal) => new S3Session(access, signal) };
 }
 
 function serverIn(env: Environment): string | undefined {
@@ -63,41 +50,22 @@ function serverIn(env: Environment): string | undefined {
   return url.href.replace(/\/+$/, '');
 }
 
-function fetchUntil(signal: AbortSignal): typeof fetch {
-  return (input, init) => fetch(input, { ...init, signal: AbortSignal.any([signal, ...(init?.signal ? [init.signal] : [])]) });
-}
-
-/** Tries a request again if it may be repeated. */
-export async function repeated<T>(attempt: () => Promise<T>, signal: AbortSignal, left = ATTEMPTS): Promise<T> {
-  try {
-    return await attempt();
-  } catch (cause) {
-    if (left <= 1 || signal.aborted) throw cause;
-    return repeated(attempt, signal, left - 1);
-  }
-}
-
 /** The error for a request that failed. It leaves out the library's own error, which contains the store's answer and parts of the signature. */
 export function s3Error(code: ErrorCode, what: string, cause: unknown): AppError {
   const hint = hintFor(cause);
   return new AppError(code, `${what}: ${wordsOf(cause)}`, { retry: 'safe', ...(hint !== undefined && { hint }) });
 }
 
-/** An answer of the store that reports a failure. */
-const isOfStore = (error: unknown): error is S3ServiceError => error instanceof Error && 'status' in error && 'serviceCode' in error;
-
 function hintFor(cause: unknown): string | undefined {
-  if (isOfStore(cause)) {
-    if (cause.status === 401 || cause.status === 403) return 'check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, and what this login may do in the bucket';
-    if (cause.serviceCode === 'NoSuchBucket') return 'create the bucket, or correct its name. kubewright creates no buckets';
-    return cause.status === 404 ? 'check the address: the store has no such bucket or object' : undefined;
-  }
-  return cause instanceof Error ? hintFor(cause.cause) : undefined;
+  const { status, serviceCode } = answerIn(cause) ?? {};
+  if (status === 401 || status === 403) return 'check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, and what this login may do in the bucket';
+  if (serviceCode === 'NoSuchBucket') return 'create the bucket, or correct its name. kubewright creates no buckets';
+  if (status !== undefined && status < 400) return 'the bucket is at another address: check AWS_ENDPOINT_URL and AWS_REGION';
+  return status === 404 ? 'check the address: the store has no such bucket or object' : undefined;
 }
 
 /** The library's errors have the reason of a failed connection in their cause. */
 function wordsOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (isOfStore(error) || !(error.cause instanceof Error)) return error.message;
-  return isOfStore(error.cause) ? error.cause.message : `${error.message}: ${wordsOf(error.cause)}`;
+  return answerIn(error)?.message ?? (error.cause instanceof Error ? `${error.message}: ${wordsOf(error.cause)}` : error.message);
 }

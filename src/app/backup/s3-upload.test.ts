@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSource } from './backup-source.ts';
 import { s3PlaceOf } from './s3-store.ts';
 import { uploadToS3 } from './s3-upload.ts';
-import type { S3Bench } from './testing/s3-bench.ts';
+import type { S3Bench, S3Fault } from './testing/s3-bench.ts';
 import { startS3Bench } from './testing/s3-bench.ts';
 
 const MIB = 1024 * 1024;
@@ -53,6 +53,39 @@ describe('a backup in an object store', () => {
     bench.breakNext(/^GET/, 2);
     expect(digestOf(await download('s3://backups/again'))).toBe(digestOf(bytes));
     expect(bench.requests.filter((line) => line.startsWith('PUT /backups/again'))).toHaveLength(3);
+  });
+
+  const BUSY = { status: 503, code: 'SlowDown' };
+  const [START, PART, END] = [/^POST .*uploads/, /^PUT/, /^POST .*uploadId/];
+
+  it.each<readonly [what: string, key: string, request: RegExp, times: number, fault: S3Fault]>([
+    ['a key that may only write', 'WRITER', /^$/, 0, 'reset'],
+    ['a key that may delete, but not read', 'PRUNER', /^$/, 0, 'reset'],
+    ['a size that cannot be read', 'S3RVER', /^HEAD/, 5, 'reset'],
+    ['503 at its start', 'WRITER', START, 1, BUSY],
+    ['503 for a part', 'WRITER', PART, 3, BUSY],
+    ['a part that is damaged on its way', 'WRITER', PART, 1, 'damage'],
+    ['a reset at its end', 'WRITER', END, 1, 'reset'],
+    ['an error with the status 200 at its end', 'WRITER', END, 1, { status: 200, code: 'InternalError' }],
+    ['a lost answer at its end', 'S3RVER', END, 1, 'lose-answer'],
+  ])('arrives in a bucket with object lock, and stays, despite %s', { timeout: 60_000 }, async (what, key, ...trouble) => {
+    const [bytes, name] = [randomBytes(999), what.replaceAll(/\W/g, '-')];
+    bench.breakNext(...trouble);
+    expect(await uploadToS3(s3PlaceOf('s3://backups/locked', { ...bench.env, AWS_ACCESS_KEY_ID: key }), name, chunksOf(bytes), signal)).toBe(999);
+    expect(digestOf(await download(`s3://backups/locked/${name}`))).toBe(digestOf(bytes));
+  });
+
+  it('is deleted if the store reports another size', async () => {
+    bench.breakNext(/^HEAD/, 1, { status: 200, code: '', headers: { 'content-length': '5' } });
+    await expect(upload('s3://backups', 'short', chunksOf(randomBytes(9)))).rejects.toThrow('the store has 5 of 9 bytes');
+    expect(objectsOf('short')).toEqual([]);
+  });
+
+  it('follows a redirect and the region of the bucket', async () => {
+    await using far = await startS3Bench(undefined, 'eu-central-1');
+    const place = s3PlaceOf('s3://backups', { ...far.env, AWS_ENDPOINT_URL: far.redirectingUrl });
+    expect(await uploadToS3(place, 'far', chunksOf(randomBytes(9)), signal)).toBe(9);
+    expect(await place.connect().request((store) => store.getContentLength('far'))).toBe(9);
   });
 
   it.each([

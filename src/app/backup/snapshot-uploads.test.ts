@@ -12,7 +12,7 @@ import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import type { ScriptEnd } from '../../planners/testing/snapshot-scripts.ts';
 import { runOnRoot } from '../../planners/testing/snapshot-scripts.ts';
 import { S3_SHELL } from '../../shell/s3-shell.ts';
-import type { S3Bench } from './testing/s3-bench.ts';
+import type { S3Bench, S3Fault } from './testing/s3-bench.ts';
 import { startS3Bench } from './testing/s3-bench.ts';
 
 // Programs are started: a busy machine takes its time.
@@ -99,10 +99,27 @@ describe('a control plane', () => {
     expect(record('uploaded.json')).toMatchObject({ url: `${store.env['AWS_ENDPOINT_URL']}/backups/locked/${OBJECT}` });
   });
 
+  it.each<readonly [what: string, fault: S3Fault]>([
+    ['a reset connection', 'reset'],
+    ['503', { status: 503, code: 'SlowDown' }],
+  ])('tries again at once after %s', async (_what, fault) => {
+    root.standIn('sleep', ':');
+    store.breakNext(/^PUT/, 2, fault);
+    expect(await upload()).toEqual({ exitCode: 0, said: '' });
+  });
+
+  it('follows a redirect and the region of the bucket, with a key that may only write', async () => {
+    await using far = await startS3Bench(undefined, 'eu-central-1');
+    writeFileSync(root.at('upload-login'), `WRITER\n${far.env['AWS_SECRET_ACCESS_KEY']}\n`);
+    expect(await upload(`${far.redirectingUrl}/backups/prod`)).toEqual({ exitCode: 0, said: '' });
+    expect(existsSync(`${far.directory}/prod/${OBJECT}._S3rver_object`)).toBe(true);
+  });
+
   it.each<readonly [what: string, spoil: () => unknown, why: string]>([
     ['a wrong access key', () => login('other-secret'), 'the object store answered 403 SignatureDoesNotMatch'],
     ['no access key', () => writeFileSync(root.at('upload-login'), ''), 'has no login'],
     ['a store that is down', () => `${down}/backups`, 'Failed to connect'],
+    ['a store that stays busy', () => store.breakNext(/^PUT/, 4, { status: 503, code: 'SlowDown' }), 'the object store answered 503 SlowDown'],
     ['a missing bucket', () => `${store.env['AWS_ENDPOINT_URL']}/nothing`, 'the object store answered 404 NoSuchBucket'],
     [
       'a wrong clock',
@@ -115,6 +132,7 @@ describe('a control plane', () => {
     ['keys that are gone', () => writeSnapshot('pki.tar', ''), 'tar: '],
   ])('records that it failed because of %s, keeps the snapshot, and uploads it later', async (_what, spoil, why) => {
     const before = readFileSync(root.at(`state/snapshots/${SNAPSHOT}.db`), 'utf8');
+    root.standIn('sleep', ':');
     const { exitCode, said } = await upload(spoil() as string | undefined);
     expect({ exitCode, said }).toEqual({ exitCode: 1, said: expect.stringContaining(`no upload of ${SNAPSHOT}`) as string });
     expect(left()).toEqual(['upload-failed.json']);

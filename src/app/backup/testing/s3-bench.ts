@@ -1,87 +1,86 @@
-import { createHash, createHmac } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import { createServer, request as send } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import S3rver from 's3rver';
+import type { S3Answer } from './s3-rules.ts';
+import { SECRET, rejectionOf } from './s3-rules.ts';
 
-/** The account of s3rver. It does not check the secret, but this bench does. */
-const ACCOUNT = { AWS_ACCESS_KEY_ID: 'S3RVER', AWS_SECRET_ACCESS_KEY: 'secret-of-s3rver' };
 const BUCKET = 'backups';
-/** This folder wants the header that AWS wants in buckets with object lock ("PutObject"). */
-const LOCKED = /^PUT \/backups\/locked\//;
+
+/** `reset` ends the connection before the store sees the request, and `lose-answer` after it has carried it out. `damage` changes a byte on the way. */
+export type S3Fault = 'reset' | 'lose-answer' | 'damage' | S3Answer;
 
 export interface S3Bench extends AsyncDisposable {
   /** Settings for a client. */
   readonly env: Readonly<Record<string, string>>;
+  /** Another address of the store. It redirects every request to the first one. */
+  readonly redirectingUrl: string;
   /** Where the objects are. */
   readonly directory: string;
   /** `METHOD /path?query` of every request. */
   readonly requests: readonly string[];
-  /** Ends the connection of the next requests that match. */
-  readonly breakNext: (pattern: RegExp, times?: number) => void;
+  /** The next requests that match meet this fault. */
+  readonly breakNext: (pattern: RegExp, times?: number, fault?: S3Fault) => void;
 }
 
-/** s3rver on a port of this host. It checks neither signatures of version 4 nor their time, so this does. */
-export async function startS3Bench(address = '127.0.0.1'): Promise<S3Bench> {
+/** A store on a port of this host. s3rver keeps the objects. It accepts almost everything, so a server before it rejects what AWS rejects (`s3-rules.ts`). */
+export async function startS3Bench(address = '127.0.0.1', region = 'us-east-1'): Promise<S3Bench> {
   const directory = mkdtempSync(join(tmpdir(), 'kw-s3-'));
   const store = new S3rver({ silent: true, directory, configureBuckets: [{ name: BUCKET, configs: [] }] });
   await store.configureBuckets();
-  const handle = store.callback();
+  const inner = await listening('127.0.0.1', store.callback());
   const requests: string[] = [];
-  let broken = { pattern: /^$/, left: 0 };
-  const server = createServer((request, response) => {
+  let broken = { pattern: /^$/, left: 0, fault: 'reset' as S3Fault };
+  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const line = `${request.method} ${request.url}`;
     requests.push(line);
-    if (broken.left > 0 && broken.pattern.test(line)) {
-      broken.left -= 1;
-      request.socket.destroy();
-    } else if (request.method === 'PUT' && LOCKED.test(line) && request.headers['content-md5'] === undefined) reject(response, 'InvalidRequest');
-    else if (!isRecent(request)) reject(response, 'RequestTimeTooSkewed');
-    else if (isSigned(request)) handle(request, response);
-    else reject(response, 'SignatureDoesNotMatch');
+    const fault = broken.pattern.test(line) && broken.left-- > 0 ? broken.fault : undefined;
+    if (fault === 'reset') return void request.socket.resetAndDestroy();
+    const body = await buffer(request);
+    if (fault === 'damage') body.writeUInt8(body.readUInt8(0) ^ 1, 0);
+    const rejection = typeof fault === 'object' ? fault : rejectionOf(request, body, region);
+    if (rejection !== undefined) return answer(response, rejection);
+    const stored = await forwarded(request, body, urlOf(inner));
+    if (fault === 'lose-answer') request.socket.resetAndDestroy();
+    else stored.pipe(response.writeHead(stored.statusCode ?? 500, stored.headers));
+  };
+  const outer = await listening(address, (request, response) => void serve(request, response).catch(() => response.destroy()));
+  const redirecting = await listening(address, (request, response) => {
+    request.resume().on('end', () => answer(response, { status: 307, code: 'TemporaryRedirect', headers: { location: `${urlOf(outer)}${request.url}` } }));
   });
-  await new Promise<void>((resolve) => void server.listen(0, address, resolve));
   return {
-    env: { ...ACCOUNT, AWS_ENDPOINT_URL: `http://${address}:${(server.address() as AddressInfo).port}` },
+    env: { AWS_ACCESS_KEY_ID: 'S3RVER', AWS_SECRET_ACCESS_KEY: SECRET, AWS_ENDPOINT_URL: urlOf(outer) },
+    redirectingUrl: urlOf(redirecting),
     directory: join(directory, BUCKET),
     requests,
-    breakNext: (pattern, times = 1) => (broken = { pattern, left: times }),
+    breakNext: (pattern, times = 1, fault = 'reset') => void (broken = { pattern, left: times, fault }),
     [Symbol.asyncDispose]: async () => {
-      server.closeAllConnections();
-      await new Promise((resolve) => server.close(resolve));
+      await Promise.all([redirecting, outer, inner].map((server) => new Promise((resolve) => server.close(resolve).closeAllConnections())));
       rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-/** Object stores accept requests whose time is at most 15 minutes wrong. */
-const SKEW_MS = 15 * 60_000;
-
-function isRecent({ headers }: IncomingMessage): boolean {
-  const time = String(headers['x-amz-date']).replace(/^(....)(..)(..T..)(..)(..Z)$/, '$1-$2-$3:$4:$5');
-  return Math.abs(Date.parse(time) - Date.now()) < SKEW_MS;
+function listening(address: string, listener: RequestListener): Promise<Server> {
+  const server = createServer(listener);
+  return new Promise((resolve) => void server.listen(0, address, () => resolve(server)));
 }
 
-function reject(response: ServerResponse, code: string): void {
-  response.writeHead(403, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`);
+function urlOf(server: Server): string {
+  const { address, port } = server.address() as AddressInfo;
+  return `http://${address}:${port}`;
 }
 
-const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
+function answer(response: ServerResponse, { status, code, headers }: S3Answer): void {
+  response.writeHead(status, { 'content-type': 'application/xml', ...headers }).end(`<Error><Code>${code}</Code></Error>`);
+}
 
-/** Whether the request has the signature that AWS describes ("Create a signed AWS API request"). */
-function isSigned({ method, url = '', headers }: IncomingMessage): boolean {
-  const [, scope = '', signed = '', signature] = /^AWS4-HMAC-SHA256 Credential=[^/]+\/([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)$/.exec(headers.authorization ?? '') ?? [];
-  const [path = '', query = ''] = url.split('?');
-  const parameters = query
-    .split('&')
-    .map((part) => (part === '' || part.includes('=') ? part : `${part}=`))
-    .toSorted();
-  const lines = signed.split(';').map((name) => `${name}:${String(headers[name]).trim()}\n`);
-  const request = [method, path, parameters.join('&'), lines.join(''), signed, headers['x-amz-content-sha256']].join('\n');
-  const text = ['AWS4-HMAC-SHA256', headers['x-amz-date'], scope, createHash('sha256').update(request).digest('hex')].join('\n');
-  const key = scope.split('/').reduce<string | Buffer>(hmac, `AWS4${ACCOUNT.AWS_SECRET_ACCESS_KEY}`);
-  return hmac(key, text).toString('hex') === signature;
+/** s3rver gets the request without its login, which it does not know. */
+function forwarded({ method, url, headers }: IncomingMessage, body: Buffer, to: string): Promise<IncomingMessage> {
+  const { authorization: _login, host: _host, expect: _expect, ...rest } = headers;
+  return new Promise((resolve, reject) => void send(`${to}${url}`, { method, headers: rest }, resolve).on('error', reject).end(body));
 }
