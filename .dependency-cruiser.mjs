@@ -50,6 +50,13 @@ export default {
       from: { path: `^src/${anyOf(pureFolders)}/`, pathNot: TESTS },
       to: { dependencyTypes: ['core'], path: `^(node:)?${anyOf(impureBuiltins)}$` },
     },
+    {
+      name: 'one-model-of-a-machine',
+      comment: 'facts that both a deployment and an audit use belong in src/facts/machine/',
+      severity: 'error',
+      from: { path: '^src/(facts/(machine|probes|observe)|actions)/', pathNot: TESTS },
+      to: { path: '^src/facts/audit/' },
+    },
     { name: 'no-cycles', comment: 'two files may not import each other, directly or through others', severity: 'error', from: {}, to: { circular: true } },
     { name: 'no-tests-in-code', severity: 'error', from: { path: '^(src|scripts)/', pathNot: TESTS }, to: { path: [TESTS, '^test/'] } },
     { name: 'no-scripts-in-src', severity: 'error', from: { path: '^src/' }, to: { path: '^scripts/' } },

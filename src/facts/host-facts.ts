@@ -1,6 +1,7 @@
 import type { Fact } from '../plan/fact.ts';
 import type { EncryptionFacts } from './encryption/encryption-facts.ts';
 import type { LedgerFacts } from './ledger/ledger-facts.ts';
+import type { MachineFacts } from './machine/machine-facts.ts';
 import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
 import type { PreflightFacts, LookedAt } from './preflight/preflight-facts.ts';
 
@@ -20,42 +21,6 @@ export interface UnitFact {
   readonly mainPid: number;
   /** Digests of the unit's inputs at the start of its process, one a line. `record-inputs` writes them. */
   readonly startedWith?: string;
-}
-
-export interface ProcessFact {
-  /** Base name of the program. */
-  readonly name: string;
-  readonly pid: number;
-  /** Clock ticks since boot, as in `/proc/PID/stat`. They show whether a process was restarted. */
-  readonly startTicks: number;
-  readonly args: readonly string[];
-}
-
-export interface AddressFact {
-  readonly interface: string;
-  readonly address: string;
-  /** That of the peer, if the interface connects only two machines. */
-  readonly prefixLength: number;
-  /** It may move to another machine: a secondary address, or one without a network of its own. */
-  readonly isFloating?: true;
-}
-
-export interface CertificateFact {
-  readonly subject: string;
-  readonly issuer: string;
-  readonly names: readonly string[];
-  readonly addresses: readonly string[];
-  /** RFC 3339, UTC. */
-  readonly notAfter: string;
-  readonly fingerprint: string;
-}
-
-/** A kubeconfig without its keys. */
-export interface KubeconfigFact {
-  readonly server: string;
-  readonly clientCertificate?: CertificateFact;
-  /** The kubeconfig itself contains the certificate, instead of a path to a file that is renewed. */
-  readonly embedsCertificate?: true;
 }
 
 export interface RunFact {
@@ -101,20 +66,9 @@ export interface PlatformFacts {
   readonly bootId: string;
 }
 
-export interface IdentityFacts {
-  readonly hostname: string;
-  readonly machineId: string;
-  readonly productUuid: Fact<string>;
-  /** By interface, without loopback. */
-  readonly macs: Readonly<Record<string, string>>;
-  readonly sshHostKeys: readonly string[];
-}
-
 /** Facts of one host from one round trip. The maps contain only what was requested. */
-export interface HostFacts {
-  readonly identity: IdentityFacts;
+export interface HostFacts extends MachineFacts {
   readonly platform: PlatformFacts;
-  readonly addresses: readonly AddressFact[];
   readonly files: Readonly<Record<string, FileFact>>;
   readonly units: Readonly<Record<string, UnitFact>>;
   /** `undefined` if the kernel has no such setting. */
@@ -122,9 +76,6 @@ export interface HostFacts {
   readonly packages: Readonly<Record<string, string | undefined>>;
   /** Image name to manifest digest in the runtime's `k8s.io` namespace. */
   readonly images: Fact<Readonly<Record<string, string>>>;
-  readonly processes: readonly ProcessFact[];
-  readonly certificates: Readonly<Record<string, CertificateFact>>;
-  readonly kubeconfigs: Readonly<Record<string, KubeconfigFact>>;
   /** Hosts files of the host-network pods on this host, by pod uid. */
   readonly podHosts: Readonly<Record<string, string>>;
   /** Whether `/var/lib/etcd/member` exists. */

@@ -1,13 +1,14 @@
 import { known, unknown } from '../plan/fact.ts';
 import type { Fact, FactKey } from '../plan/fact.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
-import type { FileFact, HostFacts, ProcessFact, UnitFact } from './host-facts.ts';
+import type { FileFact, HostFacts, UnitFact } from './host-facts.ts';
 import type { EncryptionFacts } from './encryption/encryption-facts.ts';
 import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
 import { hasRemains } from './ledger/ledger-facts.ts';
 import type { LedgerFacts } from './ledger/ledger-facts.ts';
 import type { View } from './snapshot.ts';
 import { sha256 } from '../util/sha256.ts';
+import type { ProcessFact } from './machine/machine-facts.ts';
 
 /** A fact about the host of a view. */
 function hostKey<T>(key: string, of: (host: HostFacts) => Fact<T>, show: (value: T) => string): FactKey<View, T> {

@@ -1,9 +1,10 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { CA_FILES, CA_ROTATION_DIR, CA_ROTATION_MARKS, SIGNING_CA, newCaFile } from '../facts/ca-rotation.ts';
 import type { TrustState } from '../facts/ca-rotation.ts';
-import type { CertificateFact, HostFacts } from '../facts/host-facts.ts';
+import type { HostFacts } from '../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
 import { ADMIN_CONF, CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import type { CertificateFact } from '../facts/machine/machine-facts.ts';
 import { foreign } from '../model/foreign.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { clientCertificate } from './client-certificate.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CertificateFact } from '../facts/host-facts.ts';
+import type { CertificateFact } from '../facts/machine/machine-facts.ts';
 
 /** DER tags (X.690) used in a certificate. */
 const TAG = { bitString: 0x03, octetString: 0x04, integer: 0x02, oid: 0x06, utf8: 0x0c, utcTime: 0x17, generalizedTime: 0x18, sequence: 0x30, set: 0x31 } as const;

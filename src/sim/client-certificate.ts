@@ -1,5 +1,5 @@
-import type { CertificateFact } from '../facts/host-facts.ts';
 import { KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../facts/kubernetes-paths.ts';
+import type { CertificateFact } from '../facts/machine/machine-facts.ts';
 import type { SimMachine } from './sim-machine.ts';
 
 const NOT_AFTER = '2046-01-01T00:00:00.000Z';

@@ -2,7 +2,8 @@ import { printEncryption } from '../facts/encryption/encryption-facts.ts';
 import { printOwnEtcd } from '../facts/own-etcd/own-etcd.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
 import { COMPLETE_MARK } from '../facts/observe/host-script.ts';
-import type { CertificateFact, FileFact, HostFacts, KubeconfigFact, LockFact, PlatformFacts, RunFact, UnitFact } from '../facts/host-facts.ts';
+import type { FileFact, HostFacts, LockFact, PlatformFacts, RunFact, UnitFact } from '../facts/host-facts.ts';
+import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
 import { encodeRunName } from '../shell/run-name.ts';
 import { certificatePem } from './certificate-der.ts';
 

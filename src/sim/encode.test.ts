@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { CertificateFact, HostFacts, LockFact } from '../facts/host-facts.ts';
+import type { HostFacts, LockFact } from '../facts/host-facts.ts';
+import type { CertificateFact } from '../facts/machine/machine-facts.ts';
 import { hostScript } from '../facts/observe/host-script.ts';
 import { parseCluster } from '../facts/observe/parse-cluster.ts';
 import { parseHost } from '../facts/observe/parse-host.ts';

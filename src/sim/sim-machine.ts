@@ -1,7 +1,8 @@
 import { bareHost } from '../facts/bare-host.ts';
-import type { CertificateFact, FileFact, HostFacts, KubeconfigFact, LockFact, ProcessFact, UnitFact } from '../facts/host-facts.ts';
+import type { FileFact, HostFacts, LockFact, UnitFact } from '../facts/host-facts.ts';
 import { CONTROL_PLANE_COMPONENTS, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, KUBELET_FLAGS, manifestPath } from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
+import type { CertificateFact, KubeconfigFact, ProcessFact } from '../facts/machine/machine-facts.ts';
 import { inputsRecord } from '../facts/unit-inputs.ts';
 import { encryptionKeysIn } from '../model/encryption-config.ts';
 import { known, unknown } from '../plan/fact.ts';

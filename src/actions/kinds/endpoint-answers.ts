@@ -1,4 +1,4 @@
-import { isAddress } from '../../facts/audit/addresses.ts';
+import { isAddress } from '../../facts/machine/addresses.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';

@@ -1,4 +1,4 @@
-import { hostOfServer } from '../../facts/audit/addresses.ts';
+import { hostOfServer } from '../../facts/machine/addresses.ts';
 import { kubeconfigKey } from '../../facts/keys.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';

@@ -1,6 +1,6 @@
-import type { CertificateFact } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { platformKey } from '../../facts/keys.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';

@@ -1,5 +1,5 @@
 import { fileKey, processKey } from '../../facts/keys.ts';
-import type { ProcessFact } from '../../facts/host-facts.ts';
+import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';

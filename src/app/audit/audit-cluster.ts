@@ -3,9 +3,9 @@ import { auditReportJson } from '../../contract/report.ts';
 import type { RuleJson } from '../../contract/rule.ts';
 import { ruleJson } from '../../contract/rule.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { MachineFacts } from '../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../facts/audit/audit-facts.ts';
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
-import { COMPONENTS } from '../../facts/audit/programs.ts';
+import { COMPONENTS } from '../../facts/machine/programs.ts';
 import { auditFindings, auditRules } from '../../rules/audit/audit-rules.ts';
 import type { RuleResult } from '../../rules/finding.ts';
 import { unseenLines, withAdvice } from '../look/unseen-fact.ts';
@@ -67,7 +67,7 @@ function trustWords({ given, controlPlanes }: AuditReach, cluster: AuditSnapshot
 const KUBERNETES = new Set<string>(COMPONENTS);
 
 /** A node runs at least a kubelet, or has a static pod or a kubeconfig for one. */
-function holdsCluster({ processes, manifests, kubeconfigs }: MachineFacts): boolean {
+function holdsCluster({ processes, manifests, kubeconfigs }: AuditFacts): boolean {
   return processes.some(({ name }) => KUBERNETES.has(name)) || manifests.length > 0 || Object.keys(kubeconfigs).length > 0;
 }
 

@@ -1,5 +1,5 @@
 import { clusterAccess } from '../../facts/audit/cluster-access.ts';
-import { serverAt } from '../../facts/audit/addresses.ts';
+import { serverAt } from '../../facts/machine/addresses.ts';
 import { confirmServersScript } from '../../facts/audit/confirm-servers.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Looked } from './look-at-machine.ts';

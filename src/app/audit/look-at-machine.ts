@@ -5,7 +5,7 @@ import { clusterViewScript } from '../../facts/audit/cluster-view-script.ts';
 import { discoverScript } from '../../facts/audit/discover-script.ts';
 import { inspectRequest } from '../../facts/audit/inspect-request.ts';
 import { inspectScript } from '../../facts/audit/inspect-script.ts';
-import type { MachineFacts } from '../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../facts/audit/audit-facts.ts';
 import { parseClusterView } from '../../facts/audit/parse-cluster-view.ts';
 import type { Discovered } from '../../facts/audit/parse-discovered.ts';
 import { parseDiscovered } from '../../facts/audit/parse-discovered.ts';
@@ -22,7 +22,7 @@ const CLUSTER_TIMEOUT_MS = 20_000;
 export interface Looked {
   readonly host: Host;
   readonly found: Fact<Discovered>;
-  readonly facts: Fact<MachineFacts>;
+  readonly facts: Fact<AuditFacts>;
 }
 
 /** First round trip: the identity of the machine and its running processes. */
@@ -31,7 +31,7 @@ export function discoverMachine(host: Host, signal: AbortSignal): Promise<Fact<D
 }
 
 /** Second round trip: the files that those processes use. */
-export async function inspectMachine(host: Host, found: Fact<Discovered>, signal: AbortSignal): Promise<Fact<MachineFacts>> {
+export async function inspectMachine(host: Host, found: Fact<Discovered>, signal: AbortSignal): Promise<Fact<AuditFacts>> {
   if (found.state !== 'known') return found;
   const request = inspectRequest(found.value);
   return factOf(host, signal, async () => ({ ...found.value, ...parseInspected(await host.read(inspectScript(request), { signal, timeoutMs: LOOK_TIMEOUT_MS }), request) }));

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { CertificateListJson } from '../../contract/certificate-list.ts';
 import { certificateListSchema } from '../../contract/certificate-list.ts';
-import type { CertificateFact, HostFacts } from '../../facts/host-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { laneId } from '../../plan/plan.ts';
 import { healthyExpected, withHost } from '../../rules/testing/healthy-snapshot.ts';

@@ -1,8 +1,9 @@
 import type { CertificateJson, CertificateListJson } from '../../contract/certificate-list.ts';
 import { certificateListJson } from '../../contract/certificate-list.ts';
-import type { CertificateFact, HostFacts } from '../../facts/host-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';

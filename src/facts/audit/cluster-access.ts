@@ -1,12 +1,10 @@
-import { answersAt, hostOfServer, serverAt } from './addresses.ts';
-import { posix } from 'node:path';
-import { componentOf, valueOf } from './components.ts';
-import type { MachineComponent } from './components.ts';
+import { answersAt, hostOfServer, serverAt } from '../machine/addresses.ts';
+import { componentOf, valueOf } from '../machine/components.ts';
+import type { MachineComponent } from '../machine/components.ts';
+import { pathsOf } from '../machine/machine-paths.ts';
 import type { Discovered } from './parse-discovered.ts';
 
 const DEFAULT_PORT = '6443';
-const ROOTS_KUBECONFIG = '/root/.kube/config';
-const USUAL_KUBECONFIG_DIRECTORY = '/etc/kubernetes';
 
 /** How to reach a control plane's API server and etcd from its own shell. */
 export interface ClusterAccess {
@@ -30,12 +28,7 @@ export interface EtcdAccess {
 export function clusterAccess(found: Discovered): ClusterAccess | undefined {
   const apiServer = componentOf(found, 'kube-apiserver');
   if (apiServer?.process === undefined) return undefined;
-  const directories = (['kubelet', 'kube-controller-manager', 'kube-scheduler'] as const).flatMap((name) => {
-    const path = valueOf(componentOf(found, name), 'kubeconfig');
-    return path === undefined ? [] : [posix.dirname(path)];
-  });
-  const kubeconfigs = [...new Set([...directories, USUAL_KUBECONFIG_DIRECTORY])].flatMap((directory) => [`${directory}/admin.conf`, `${directory}/super-admin.conf`]);
-  return { server: serverOf(apiServer), kubeconfigs: [...kubeconfigs, ROOTS_KUBECONFIG], etcd: etcdAccess(apiServer, componentOf(found, 'etcd')) };
+  return { server: serverOf(apiServer), kubeconfigs: pathsOf(found).adminKubeconfigs, etcd: etcdAccess(apiServer, componentOf(found, 'etcd')) };
 }
 
 function serverOf(apiServer: MachineComponent): string {

@@ -3,20 +3,20 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { ProcessFact } from '../machine/machine-facts.ts';
 import { encoded, recorded } from '../testing/recorded-answers.ts';
 import { clusterAccess } from './cluster-access.ts';
 import { clusterViewScript } from './cluster-view-script.ts';
-import type { ComponentProcess } from './machine-facts.ts';
 import { parseClusterView } from './parse-cluster-view.ts';
 import type { Discovered } from './parse-discovered.ts';
 
 const STARTS_MS = 60_000;
 
-function process(name: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}): ComponentProcess {
+function process(name: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}): ProcessFact {
   return { name, pid: 7, startTicks: 1, args: [name, ...args], environment, unit: '' };
 }
 
-function found(...processes: readonly ComponentProcess[]): Discovered {
+function found(...processes: readonly ProcessFact[]): Discovered {
   return { processes, manifests: [] } as unknown as Discovered;
 }
 

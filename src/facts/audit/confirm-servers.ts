@@ -1,22 +1,17 @@
 import { command, quote } from '../../shell/quote.ts';
 import { limitWord } from '../../shell/time-limit.ts';
-import { hostOfServer } from './addresses.ts';
-import type { Discovered } from './parse-discovered.ts';
+import { hostOfServer } from '../machine/addresses.ts';
+import type { ComponentSource } from '../machine/components.ts';
+import { pathsOf } from '../machine/machine-paths.ts';
 
-const USUAL_CA = '/etc/kubernetes/pki/ca.crt';
 const CONNECT_SECONDS = 3;
 const ANSWER_SECONDS = 5;
 /** kubeadm writes this name into every API server's certificate, and no kubelet's certificate contains it. */
 const SERVER_NAME = 'kubernetes';
 
-/** The CA that a machine's kubelet trusts. */
-function caFileOf({ kubeletConfig }: Pick<Discovered, 'kubeletConfig'>): string {
-  const path = kubeletConfig.state === 'known' ? (kubeletConfig.value.fields['authentication.x509.clientCAFile']?.text ?? '') : '';
-  return path.startsWith('/') ? path : USUAL_CA;
-}
-
 /** Shell that prints which of these API servers (`https://ADDRESS:PORT`) have a certificate from the CA of its machine. Any answer over TLS is enough. */
-export function confirmServersScript(machine: Pick<Discovered, 'kubeletConfig'>, servers: readonly string[]): string {
+export function confirmServersScript(machine: ComponentSource, servers: readonly string[]): string {
+  const { clusterCa } = pathsOf(machine);
   const asked = servers.map((server) => {
     const port = /:(\d+)$/.exec(server)?.[1] ?? '443';
     const host = hostOfServer(server);
@@ -31,7 +26,7 @@ export function confirmServersScript(machine: Pick<Discovered, 'kubeletConfig'>,
       '-m',
       limitWord(ANSWER_SECONDS),
       '--cacert',
-      caFileOf(machine),
+      clusterCa,
       '--connect-to',
       place,
     ];

@@ -1,15 +1,10 @@
 import { FOREIGN_PROCESS_SHELL } from '../../shell/pod-processes.ts';
-import { PRINT_ADDRESSES } from '../probes/addresses.ts';
-import { PRINT_IDENTITY } from '../probes/identity.ts';
+import { KUBELET_CONFIG, MANIFESTS_DIR } from '../kubernetes-paths.ts';
 import { PRINT_MANIFESTS } from '../probes/manifests.ts';
-import { processesShell } from '../probes/processes.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { TEXT_LIMIT_BYTES, sectionScript } from '../section-script.ts';
-import { WATCHED_PROGRAMS } from './programs.ts';
-
-/** Paths that kubeadm gives to the kubelet, for machines on which no kubelet runs. */
-const USUAL_KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
-const USUAL_MANIFESTS = '/etc/kubernetes/manifests';
+import { WATCHED_PROGRAMS } from '../machine/programs.ts';
+import { machineSections } from '../machine/running-machine.ts';
 
 /** Files that deployment tools leave behind. The audit reports which exist. */
 const MARKS = [
@@ -23,7 +18,7 @@ const MARKS = [
   '/etc/rancher/rke2',
 ];
 
-/** `arg PID NAME`: the last value of `--NAME=V` or `--NAME V`. */
+/** Finds the same paths as `machine/kubelet-files.ts`, on the machine, which saves a round trip. `arg PID NAME`: the last value of `--NAME=V` or `--NAME V`. */
 const KUBELET = `arg() { tr '\\0' '\\n' < "/proc/$1/cmdline" 2>/dev/null | awk -v f="--$2" 'index($0, f "=") == 1 { v = substr($0, length(f) + 2) } take { v = $0; take = 0 } $0 == f { take = 1 } END { print v }'; }
 field() { head -c ${TEXT_LIMIT_BYTES} "$1" 2>/dev/null | sed -n 's/^["{ ]*staticPodPath"\\{0,1\\}[[:space:]]*:[[:space:]]*//p' | head -n 1 | tr -d "\\"'," | sed 's/[[:space:]]*$//'; }
 ${FOREIGN_PROCESS_SHELL}
@@ -34,9 +29,9 @@ for p in /proc/[0-9]*; do
   config=$(arg "\${p#/proc/}" config); dir=$(arg "\${p#/proc/}" pod-manifest-path)
   break
 done
-[ -n "$config" ] || config=${USUAL_KUBELET_CONFIG}
+[ -n "$config" ] || config=${KUBELET_CONFIG}
 [ -n "$dir" ] || dir=$(field "$config")
-[ -n "$dir" ] || dir=${USUAL_MANIFESTS}`;
+[ -n "$dir" ] || dir=${MANIFESTS_DIR}`;
 
 const PRINT_CONFIG = `[ -f "$config" ] && printf '%s|%s|%s\\n' "$config" "$(stat -L -c %s "$config")" "$(head -c ${TEXT_LIMIT_BYTES} "$config" | base64 -w0)"`;
 
@@ -44,10 +39,8 @@ const PRINT_CONFIG = `[ -f "$config" ] && printf '%s|%s|%s\\n' "$config" "$(stat
 const UNITS = `systemctl show --no-pager -p Id,EnvironmentFiles,IPAddressAllow $({ printf '%s\\n' kubelet.service etcd.service containerd.service; sed -n 's#.*/\\([^/]*\\.service\\)$#\\1#p' /proc/[0-9]*/cgroup 2>/dev/null | grep -E '^(kubelet|etcd|containerd|crio|docker)'; } | sort -u) 2>/dev/null`;
 
 const sections: readonly ScriptSection[] = [
-  { name: 'identity', shell: PRINT_IDENTITY },
+  ...machineSections(WATCHED_PROGRAMS, { hasEnvironment: true }),
   { name: 'container', shell: 'systemd-detect-virt --container' },
-  { name: 'addresses', shell: PRINT_ADDRESSES },
-  { name: 'processes', shell: processesShell(WATCHED_PROGRAMS, { hasEnvironment: true }) },
   { name: 'kubelet', shell: `${KUBELET}\n${PRINT_CONFIG}` },
   { name: 'manifests', shell: `${KUBELET}\n${PRINT_MANIFESTS}` },
   { name: 'units', shell: UNITS },

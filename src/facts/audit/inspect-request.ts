@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
 import { classifyFlag } from '../../model/flag-table.ts';
-import { componentOf } from './components.ts';
-import type { MachineComponent } from './components.ts';
+import { componentOf } from '../machine/components.ts';
+import type { MachineComponent } from '../machine/components.ts';
+import { kubeletField } from '../machine/kubelet-files.ts';
+import { ROOTS_KUBECONFIG } from '../machine/machine-paths.ts';
 import type { Discovered } from './parse-discovered.ts';
-import { BALANCERS, COMPONENTS } from './programs.ts';
+import { BALANCERS, COMPONENTS } from '../machine/programs.ts';
 
 /** What the second look at a machine reads. All paths come from its processes, manifests and units. */
 export interface InspectRequest {
@@ -39,7 +41,6 @@ export const KEY_FLAGS: readonly string[] = [
   ...['cluster-signing-key-file', 'service-account-private-key-file', 'key-file', 'peer-key-file'],
 ];
 const KUBECONFIG_FLAGS = ['kubeconfig', 'authentication-kubeconfig', 'authorization-kubeconfig', 'bootstrap-kubeconfig'];
-const ROOTS_KUBECONFIG = '/root/.kube/config';
 /** systemd-resolved provides this file for pods. kubeadm writes its path into the shared configuration. */
 export const RESOLVED_FILE = '/run/systemd/resolve/resolv.conf';
 const USUAL_NGINX_CONFIG = '/etc/nginx/nginx.conf';
@@ -47,9 +48,9 @@ const USUAL_NGINX_CONFIG = '/etc/nginx/nginx.conf';
 /** Decides what to read on a machine, from the first look at it. */
 export function inspectRequest(found: Discovered): InspectRequest {
   const components = COMPONENTS.flatMap((name) => componentOf(found, name) ?? []);
-  const certificates = unique([...pathsOf(components, CERTIFICATE_FLAGS), ...kubeletPaths(found, ['authentication.x509.clientCAFile', 'tlsCertFile'])]);
-  const kubeconfigs = pathsOf(components, KUBECONFIG_FLAGS);
-  const keys = pathsOf(components, KEY_FLAGS);
+  const certificates = unique([...namedPaths(components, CERTIFICATE_FLAGS), ...kubeletPaths(found, ['authentication.x509.clientCAFile', 'tlsCertFile'])]);
+  const kubeconfigs = namedPaths(components, KUBECONFIG_FLAGS);
+  const keys = namedPaths(components, KEY_FLAGS);
   const digests = filesOf(components);
   return {
     certificates,
@@ -57,7 +58,7 @@ export function inspectRequest(found: Discovered): InspectRequest {
     keys,
     kubeconfigs: unique([...kubeconfigs, ROOTS_KUBECONFIG]),
     kubeconfigDirectories: unique(kubeconfigs.map((path) => posix.dirname(path))),
-    files: unique([...certificates, ...keys, ...digests, ...hostPathsOf(found), ...pathsOf(components, ['data-dir']), ...kubeletPaths(found, KUBELET_PATHS), RESOLVED_FILE]),
+    files: unique([...certificates, ...keys, ...digests, ...hostPathsOf(found), ...namedPaths(components, ['data-dir']), ...kubeletPaths(found, KUBELET_PATHS), RESOLVED_FILE]),
     digests,
     environmentFiles: unique(Object.entries(found.units).flatMap(([unit, { environmentFiles }]) => (unit.startsWith('etcd') ? environmentFiles : []))),
     balancers: balancersOf(found),
@@ -74,7 +75,7 @@ function isPath(value: string): boolean {
   return value.startsWith('/') && !value.includes('\n') && !value.includes('\0');
 }
 
-function pathsOf(components: readonly MachineComponent[], flags: readonly string[]): readonly string[] {
+function namedPaths(components: readonly MachineComponent[], flags: readonly string[]): readonly string[] {
   return unique(components.flatMap(({ settings }) => settings.filter(({ name, value }) => flags.includes(name) && isPath(value)).map(({ value }) => value)));
 }
 
@@ -93,10 +94,8 @@ function hostPathsOf({ manifests }: Discovered): readonly string[] {
   return manifests.flatMap((manifest) => (manifest.type === 'pod' ? manifest.hostPaths.map(({ path }) => path).filter(isPath) : []));
 }
 
-function kubeletPaths({ kubeletConfig }: Discovered, fields: readonly string[]): readonly string[] {
-  if (kubeletConfig.state !== 'known') return [];
-  const { fields: given } = kubeletConfig.value;
-  return fields.flatMap((field) => given[field]?.text ?? []).filter(isPath);
+function kubeletPaths(found: Discovered, fields: readonly string[]): readonly string[] {
+  return fields.flatMap((field) => kubeletField(found, field) ?? []).filter(isPath);
 }
 
 /** Only master processes, because nginx's workers have no command line of their own. */

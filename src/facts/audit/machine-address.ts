@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { isAddress } from './addresses.ts';
+import { isAddress } from '../machine/addresses.ts';
 
 /** Kinds of addresses that machines of a cluster have. Others are loopback, link-local or multicast addresses, for example, or contain another address. */
 const OF_MACHINES: ReadonlySet<string> = new Set(['unicast', 'private', 'carrierGradeNat', 'uniqueLocal', 'reserved']);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { RawCertificate } from '../probes/certificates.ts';
 import { certificateFact } from '../probes/certificates.ts';
-import type { MachineCertificate } from './machine-facts.ts';
+import type { MachineCertificate } from './audit-facts.ts';
 
 /** Removes duplicate certificates. */
 export function distinctCertificates(certificates: readonly RawCertificate[]): readonly RawCertificate[] {

@@ -1,14 +1,14 @@
 import type { Fact } from '../../plan/fact.ts';
 import { parseReported } from '../../model/reported.ts';
-import { hostOfServer, isAddress, isNeutralHost } from './addresses.ts';
+import { hostOfServer, isAddress, isNeutralHost } from '../machine/addresses.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { componentOf, valueOf } from './components.ts';
-import type { MachineFacts } from './machine-facts.ts';
+import { componentOf, valueOf } from '../machine/components.ts';
+import type { AuditFacts } from './audit-facts.ts';
 
-type Identified = Pick<MachineFacts, 'identity' | 'addresses' | 'processes' | 'manifests'>;
+type Identified = Pick<AuditFacts, 'identity' | 'addresses' | 'processes' | 'manifests'>;
 
 /** Addresses that identify a machine. Loopback is left out. */
-export function addressesOfMachine({ addresses }: Pick<MachineFacts, 'addresses'>): readonly string[] {
+export function addressesOfMachine({ addresses }: Pick<AuditFacts, 'addresses'>): readonly string[] {
   return addresses.map(({ address }) => address).filter((address) => !isNeutralHost(address) && !address.startsWith('fe80:'));
 }
 
@@ -22,7 +22,7 @@ function registeredName(machine: Identified, otherwise: string): string {
  * to.
  * Names come first, because a node that is known by another machine's address is one of the faults that an audit looks for.
  */
-export function nameOfMachine(facts: Fact<MachineFacts>, dialled: { readonly name: string; readonly address: string }, cluster: Fact<ClusterView>): string {
+export function nameOfMachine(facts: Fact<AuditFacts>, dialled: { readonly name: string; readonly address: string }, cluster: Fact<ClusterView>): string {
   if (cluster.state !== 'known') return facts.state === 'known' && dialled.name === dialled.address ? registeredName(facts.value, dialled.name) : dialled.name;
   const { nodes } = cluster.value;
   if (facts.state === 'known') {
@@ -48,13 +48,13 @@ export function undialledAddresses({ nodes, etcdMembers }: ClusterView, dialled:
 }
 
 /** Addresses at which a node expects API servers. The audit looks there for a control plane if the user gave none. */
-export function leadsOf(machines: readonly Fact<MachineFacts>[]): readonly string[] {
+export function leadsOf(machines: readonly Fact<AuditFacts>[]): readonly string[] {
   const seen = machines.flatMap((fact) => (fact.state === 'known' ? addressesOfMachine(fact.value) : []));
   const hosts = machines.flatMap((fact) => (fact.state === 'known' ? serversOf(fact.value) : []));
   return [...new Set(hosts)].filter((host) => isAddress(host) && !isNeutralHost(host) && !seen.includes(host));
 }
 
-function serversOf({ kubeconfigs, balancers, names }: MachineFacts): readonly string[] {
+function serversOf({ kubeconfigs, balancers, names }: AuditFacts): readonly string[] {
   const servers = Object.values(kubeconfigs).map(({ server }) => hostOfServer(server));
   const upstreams = balancers.flatMap((balancer) => balancer.upstreams.map(({ text }) => hostOfServer(text)));
   return [...upstreams, ...servers, ...servers.flatMap((host) => names[host] ?? [])];

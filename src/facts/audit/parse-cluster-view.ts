@@ -13,7 +13,7 @@ import { RESTART_DUE_ANNOTATION } from '../cluster-facts.ts';
 import { parseUnservedApis, parseWebhooks } from './admission.ts';
 import { answersOf } from './ask-servers.ts';
 import type { ClusterView, ManualEndpoints, PodView, WorkloadView } from './cluster-view.ts';
-import { isProxyVariable, withoutCredentials } from './proxy-variables.ts';
+import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
 
 interface ManualSliceJson extends SliceJson {
   readonly metadata: { readonly name: string };

@@ -1,15 +1,14 @@
-import { known, unknown } from '../../plan/fact.ts';
+import { unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
+import { parseKubeletConfig } from '../machine/kubelet-files.ts';
+import type { KubeletConfigFact, RunningMachine } from '../machine/machine-facts.ts';
+import { parseRunningMachine } from '../machine/running-machine.ts';
 import { fieldsOf, linesOf, sectionsOf, unitBlocks } from '../observe/sections.ts';
-import { parseAddresses } from '../probes/addresses.ts';
-import { parseIdentity } from '../probes/identity.ts';
 import { parseManifests, utf8Of } from '../probes/manifests.ts';
-import { parseComponentProcesses } from '../probes/processes.ts';
-import type { KubeletConfigFact, MachineFacts, UnitSettings } from './machine-facts.ts';
-import { yamlLeaves } from './yaml-leaves.ts';
+import type { AuditFacts, UnitSettings } from './audit-facts.ts';
 
 /** Facts from the first look at a machine. The second look adds the rest. */
-export type Discovered = Pick<MachineFacts, 'identity' | 'addresses' | 'container' | 'processes' | 'manifests' | 'kubeletConfig' | 'units' | 'marks'>;
+export type Discovered = Pick<AuditFacts, keyof RunningMachine | 'manifests' | 'kubeletConfig' | 'units' | 'marks'>;
 
 /** Facts from the answer to `discoverScript`. Throws a plain error if the text is not such an answer. */
 export function parseDiscovered(answer: string): Discovered {
@@ -19,12 +18,8 @@ export function parseDiscovered(answer: string): Discovered {
     if (text === undefined) throw new Error(`the answer has no section ${name}`);
     return text;
   };
-  const container = of('container').trim() || 'none';
   return {
-    identity: parseIdentity(of('identity'), container),
-    container,
-    addresses: parseAddresses(of('addresses')),
-    processes: parseComponentProcesses(of('processes')),
+    ...parseRunningMachine(of, of('container').trim() || 'none'),
     manifests: parseManifests(of('manifests')),
     kubeletConfig: kubeletConfigOf(of('kubelet')),
     units: Object.fromEntries(unitBlocks(of('units')).map(({ id, values }) => [id, unitSettings(values)])),
@@ -40,9 +35,7 @@ function kubeletConfigOf(section: string): Fact<KubeletConfigFact> {
   if (bytes.length < Number(size)) return unknown(`${path} has ${size} bytes, which is too large for a kubelet configuration`);
   const text = utf8Of(bytes);
   if (text === undefined) return unknown(`${path} is not UTF-8 text`);
-  const parsed = yamlLeaves(text);
-  if ('why' in parsed) return unknown(`${path}: ${parsed.why}`);
-  return known({ path, fields: Object.fromEntries(parsed.leaves.map((leaf) => [leaf.path, { text: leaf.value, line: leaf.line }])) });
+  return parseKubeletConfig(path, text);
 }
 
 /** `systemctl show` prints `EnvironmentFiles=/etc/etcd.env (ignore_errors=no)`, one line a file, and addresses with prefix lengths. */

@@ -1,17 +1,18 @@
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
+import type { LineSetting, LineText } from '../machine/machine-facts.ts';
 import { blocksOf, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import type { RawCertificate } from '../probes/certificates.ts';
 import { parseCertificates } from '../probes/certificates.ts';
 import type { RawKubeconfig } from '../probes/kubeconfigs.ts';
-import { keyedLine, parseKubeconfigs } from '../probes/kubeconfigs.ts';
+import { keyedLine, kubeconfigFact, parseKubeconfigs } from '../probes/kubeconfigs.ts';
 import { answersOf } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
-import type { BalancerFact, JoinFileFact, KubeconfigView, LineSetting, LineText, MachineFacts, PathFact } from './machine-facts.ts';
+import type { AuditFacts, BalancerFact, JoinFileFact, KubeconfigView, PathFact } from './audit-facts.ts';
 import { distinctCertificates, machineCertificate } from './machine-certificates.ts';
 import type { Discovered } from './parse-discovered.ts';
 
-type Inspected = Omit<MachineFacts, keyof Discovered>;
+type Inspected = Omit<AuditFacts, keyof Discovered>;
 
 /** Facts from the answer to `inspectScript`. Throws a plain error if the text is not such an answer. */
 export function parseInspected(answer: string, request: InspectRequest): Inspected {
@@ -35,12 +36,15 @@ export function parseInspected(answer: string, request: InspectRequest): Inspect
   };
 }
 
-function kubeconfigView({ server, client, embedsClient, ...raw }: RawKubeconfig, all: readonly RawCertificate[]): KubeconfigView {
+function kubeconfigView(raw: RawKubeconfig, all: readonly RawCertificate[]): KubeconfigView {
+  const { clientCertificate: _plain, ...fact } = kubeconfigFact(raw);
   return {
-    ...{ server: server.text, line: server.line, tlsServerName: raw.tlsServerName, skipsVerification: raw.skipsVerification },
+    ...fact,
+    line: raw.server.line,
+    tlsServerName: raw.tlsServerName,
+    skipsVerification: raw.skipsVerification,
     authorities: raw.authorities.map(({ fingerprint }) => fingerprint),
-    ...(client !== undefined && { clientCertificate: machineCertificate(client, all) }),
-    ...(embedsClient && { embedsCertificate: true }),
+    ...(raw.client !== undefined && { clientCertificate: machineCertificate(raw.client, all) }),
   };
 }
 

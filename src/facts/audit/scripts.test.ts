@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { componentOf, settingOf } from './components.ts';
+import { componentOf, settingOf } from '../machine/components.ts';
 import { sectionsOf } from '../observe/sections.ts';
 import { discoverScript } from './discover-script.ts';
 import { inspectRequest } from './inspect-request.ts';
 import { inspectScript } from './inspect-script.ts';
-import type { MachineFacts } from './machine-facts.ts';
+import type { AuditFacts } from './audit-facts.ts';
 import { parseDiscovered } from './parse-discovered.ts';
 import { parseInspected } from './parse-inspected.ts';
 
@@ -19,7 +19,7 @@ const SECRET = 'c2VjcmV0LWtleQ==';
 
 let root = '';
 let answers: readonly string[] = [];
-let facts: MachineFacts;
+let facts: AuditFacts;
 
 const at = (path: string): string => join(root, path);
 

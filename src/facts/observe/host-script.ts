@@ -4,18 +4,14 @@ import { command, quote } from '../../shell/quote.ts';
 import { PREFLIGHT } from '../preflight/preflight-script.ts';
 import { LEDGER_STATE } from '../ledger/ledger-script.ts';
 import { ENCRYPTION_STATE } from '../encryption/encryption-facts.ts';
+import { DEPLOYED_PROGRAMS } from '../machine/programs.ts';
+import { machineSections } from '../machine/running-machine.ts';
 import { OWN_ETCD_STATE } from '../own-etcd/own-etcd.ts';
-import { PRINT_ADDRESSES } from '../probes/addresses.ts';
 import { PRINT_CERTIFICATES } from '../probes/certificates.ts';
-import { PRINT_IDENTITY } from '../probes/identity.ts';
 import { kubeconfigShell } from '../probes/kubeconfigs.ts';
-import { processesShell } from '../probes/processes.ts';
 import { packagesShell } from '../probes/packages.ts';
 import { textsShell } from '../probes/file-texts.ts';
 import { unitsShell } from '../probes/units.ts';
-
-/** Processes whose arguments and start times are facts: the components of a cluster and the container runtime. */
-const OBSERVED_PROCESSES = ['containerd', 'etcd', 'haproxy', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'];
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -36,13 +32,11 @@ function sections(probes: MergedProbes): readonly Section[] {
   const each = (words: readonly string[], body: string): string => (words.length === 0 ? ':' : `for f in ${NL_WORDS(words)}; do ${body}; done`);
   const once = (words: readonly string[], head: string): string => (words.length === 0 ? ':' : `${head} ${NL_WORDS(words)} 2>/dev/null`);
   return [
-    ['identity', PRINT_IDENTITY],
     ['platform', PLATFORM],
     [
       'modules',
       'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do [ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay',
     ],
-    ['addresses', PRINT_ADDRESSES],
     // If stat prints no line for a path, it is absent. That is certain only if the list is complete. Exit code 1 means absent files.
     ['stat', `${once(probes.files, `stat -c '%n|%F|%s|%a|%U:%G'`)}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
@@ -54,7 +48,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],
     // The filter leaves out each image's second entry, which is named by its ID.
     ['images', `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`],
-    ['processes', processesShell(OBSERVED_PROCESSES)],
+    ...machineSections(DEPLOYED_PROGRAMS).map(({ name, shell }): Section => [name, shell]),
     ['certificates', each(probes.certificates, PRINT_CERTIFICATES)],
     ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
     ['podhosts', POD_HOSTS],

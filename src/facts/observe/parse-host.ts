@@ -6,19 +6,17 @@ import { parsePreflight } from '../preflight/parse-preflight.ts';
 import { parseLedger } from '../ledger/parse-ledger.ts';
 import { parseEncryption } from '../encryption/encryption-facts.ts';
 import { parseOwnEtcd } from '../own-etcd/own-etcd.ts';
-import { parseAddresses } from '../probes/addresses.ts';
 import { certificateFact, parseCertificates } from '../probes/certificates.ts';
 import { parseTexts } from '../probes/file-texts.ts';
-import { parseIdentity } from '../probes/identity.ts';
 import { kubeconfigFact, parseKubeconfigs } from '../probes/kubeconfigs.ts';
 import { parsePackages } from '../probes/packages.ts';
-import { parseProcesses } from '../probes/processes.ts';
 import { parseRuns } from '../probes/runs.ts';
 import { fieldsOf, linesOf, sectionsOf, unreadable } from './sections.ts';
 import { COMPLETE_MARK } from './host-script.ts';
 import { parseLock } from './parse-lock.ts';
 import { parseUnits } from '../probes/units.ts';
 import { originalDigest } from '../image-copies.ts';
+import { parseRunningMachine } from '../machine/running-machine.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
@@ -36,15 +34,13 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
   const platform = parsePlatform(of('platform'), of('modules'));
   const preflight = probes.preflight ? parsePreflight(of('preflight')) : undefined;
   return {
-    identity: parseIdentity(of('identity'), platform.container),
+    ...parseRunningMachine(of, platform.container),
     platform,
-    addresses: parseAddresses(of('addresses')),
     files: parseFiles(probes, { stat: of('stat'), links: of('links'), digests: of('sha256'), texts: of('texts') }),
     units: parseUnits(of('units'), of('inputs')),
     sysctls: { ...Object.fromEntries(probes.sysctls.map((name) => [name, undefined])), ...parsePairs(of('sysctls')) },
     packages: { ...Object.fromEntries(probes.packages.map((name) => [name, undefined])), ...parsePackages(of('packages')) },
     images: parseImages(of('images')),
-    processes: parseProcesses(of('processes')),
     certificates: Object.fromEntries(parseCertificates(of('certificates')).flatMap(([path, [first]]) => (first === undefined ? [] : [[path, certificateFact(first)]]))),
     kubeconfigs: Object.fromEntries(parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw)])),
     podHosts: Object.fromEntries([...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text])),

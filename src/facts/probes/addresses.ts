@@ -1,5 +1,5 @@
 import { reportedIn } from '../../model/reported.ts';
-import type { AddressFact } from '../host-facts.ts';
+import type { AddressFact } from '../machine/machine-facts.ts';
 import { linesOf } from '../observe/sections.ts';
 
 /** Shell that prints what `parseAddresses` reads. */

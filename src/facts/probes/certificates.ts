@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { keepRecent } from '../../util/keep-recent.ts';
-import { plainAddress } from '../audit/addresses.ts';
-import type { CertificateFact } from '../host-facts.ts';
+import { plainAddress } from '../machine/addresses.ts';
+import type { CertificateFact } from '../machine/machine-facts.ts';
 import { blocksOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 

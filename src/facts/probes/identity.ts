@@ -1,6 +1,6 @@
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { IdentityFacts } from '../host-facts.ts';
+import type { IdentityFacts } from '../machine/machine-facts.ts';
 import { fieldsOf } from '../observe/sections.ts';
 
 /** Shell that prints what `parseIdentity` reads. */

@@ -1,5 +1,4 @@
-import type { KubeconfigFact } from '../host-facts.ts';
-import type { LineText } from '../audit/machine-facts.ts';
+import type { KubeconfigFact, LineText } from '../machine/machine-facts.ts';
 import { blocksOf, decodeBase64, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 import type { RawCertificate } from './certificates.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ManifestFact } from '../audit/machine-facts.ts';
+import type { ManifestFact } from '../machine/machine-facts.ts';
 import { parseManifest, parseManifests } from './manifests.ts';
 
 const NOTE = 'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint';

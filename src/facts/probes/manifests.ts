@@ -1,7 +1,7 @@
-import type { HostPath, LineSetting, LineText, ManifestFact } from '../audit/machine-facts.ts';
-import { isProxyVariable, withoutCredentials } from '../audit/proxy-variables.ts';
-import type { YamlLeaf } from '../audit/yaml-leaves.ts';
-import { yamlLeaves } from '../audit/yaml-leaves.ts';
+import type { HostPath, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
+import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
+import type { YamlLeaf } from '../machine/yaml-leaves.ts';
+import { yamlLeaves } from '../machine/yaml-leaves.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 

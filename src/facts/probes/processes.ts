@@ -1,6 +1,5 @@
 import { FOREIGN_PROCESS_SHELL } from '../../shell/pod-processes.ts';
-import type { ComponentProcess } from '../audit/machine-facts.ts';
-import type { ProcessFact } from '../host-facts.ts';
+import type { ProcessFact } from '../machine/machine-facts.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
 
 /** A node has about ten of these processes. */
@@ -43,20 +42,15 @@ export function parseProcesses(text: string): readonly ProcessFact[] {
   return linesOf(text).flatMap(processOf);
 }
 
-/** The same with units and environments, if the shell printed them. */
-export function parseComponentProcesses(text: string): readonly ComponentProcess[] {
-  return linesOf(text).flatMap((line) => {
-    const [, , , unit = '', environment = ''] = fieldsOf(line, 5);
-    const variables = linesOf(decodeBase64(environment)).map((entry) => [entry.slice(0, entry.indexOf('=')), entry.slice(entry.indexOf('=') + 1)] as const);
-    return processOf(line).map((process) => ({ ...process, unit, environment: Object.fromEntries(variables) }));
-  });
-}
-
 /** Empty for a process without arguments, because it ended while it was read. */
 function processOf(line: string): readonly ProcessFact[] {
-  const [pid = '', ticks = '', encoded = ''] = line.split('|');
+  const [pid = '', ticks = '', encoded = '', unit, environment = ''] = fieldsOf(line, 5);
   const args = decodeBase64(encoded).replace(/\0$/, '').split('\0');
   // nginx shows its role after a colon.
   const name = args[0]?.split(':')[0]?.split('/').at(-1) ?? '';
-  return name === '' ? [] : [{ name, pid: Number(pid), startTicks: Number(ticks), args }];
+  return name === '' ? [] : [{ name, pid: Number(pid), startTicks: Number(ticks), args, ...(unit !== undefined && { unit, environment: variablesIn(environment) }) }];
+}
+
+function variablesIn(encoded: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(linesOf(decodeBase64(encoded)).map((entry) => [entry.slice(0, entry.indexOf('=')), entry.slice(entry.indexOf('=') + 1)]));
 }

@@ -1,4 +1,4 @@
-import { isProxyVariable } from '../audit/proxy-variables.ts';
+import { isProxyVariable } from '../machine/proxy-variables.ts';
 import type { WorkloadFact } from '../cluster-facts.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { fieldLines } from '../../shell/kubectl.ts';

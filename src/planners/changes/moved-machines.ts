@@ -1,16 +1,14 @@
-import type { HostFacts } from '../../facts/host-facts.ts';
+import { componentOf, valueOf } from '../../facts/machine/components.ts';
+import type { MachineFacts } from '../../facts/machine/machine-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { majority } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
 
-const NODE_IP = '--node-ip=';
-
 /** The address with which the node joined, from the arguments of its kubelet. */
-function joinedAt({ processes }: HostFacts): string | undefined {
-  const kubelet = processes.find(({ name }) => name === 'kubelet');
-  return parseReported('address', kubelet?.args.find((word) => word.startsWith(NODE_IP))?.slice(NODE_IP.length));
+function joinedAt(machine: MachineFacts): string | undefined {
+  return parseReported('address', valueOf(componentOf(machine, 'kubelet'), 'node-ip'));
 }
 
 /** Explains why no API server answers if control planes have lost the addresses at which etcd knows their members. Undefined if none has. */

@@ -1,4 +1,4 @@
-import { answersAt } from '../../facts/audit/addresses.ts';
+import { answersAt } from '../../facts/machine/addresses.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';

@@ -1,11 +1,11 @@
 import type { Action } from '../../actions/action.ts';
 import type { KubeconfigReader } from '../../actions/kinds/kubeconfig-server.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { answersAt } from '../../facts/audit/addresses.ts';
+import { answersAt } from '../../facts/machine/addresses.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';
 import { usedKubeconfigs } from '../../rules/audit/evidence/kubeconfigs-of-machines.ts';
 import type { UsedKubeconfig } from '../../rules/audit/evidence/kubeconfigs-of-machines.ts';
-import { valueOf } from '../../facts/audit/components.ts';
+import { valueOf } from '../../facts/machine/components.ts';
 import { componentOn, isNode } from '../../rules/audit/evidence/machine.ts';
 import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts';
 import { isPlanned, after } from '../board/step-handle.ts';

@@ -1,4 +1,4 @@
-import { hostOfServer, isAddress, serverAt } from '../../facts/audit/addresses.ts';
+import { hostOfServer, isAddress, serverAt } from '../../facts/machine/addresses.ts';
 import { parseReported } from '../../model/reported.ts';
 import { constant } from '../../model/scope.ts';
 import { seenMachines } from '../../rules/audit/evidence/machine.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
-import type { MachineFacts } from '../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../facts/audit/audit-facts.ts';
 import { MARK, hostileText } from '../../model/testing/hostile-values.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { DeployPlan, DeployStep } from '../step-types.ts';
@@ -51,7 +51,7 @@ const anyLies: Arbitrary<Lies> = fc.record({
 const PARSED: ReadonlySet<string> = new Set(['state', 'type', 'component']);
 
 /** The facts with these texts. */
-function withTexts(facts: MachineFacts, texts: Lies['texts']): MachineFacts {
+function withTexts(facts: AuditFacts, texts: Lies['texts']): AuditFacts {
   const draft = structuredClone(facts);
   const places: ((text: string) => void)[] = [];
   const visit = (node: object): void => {
@@ -65,7 +65,7 @@ function withTexts(facts: MachineFacts, texts: Lies['texts']): MachineFacts {
   return draft;
 }
 
-function withClaims(facts: MachineFacts, { claims, resolves }: Lies): MachineFacts {
+function withClaims(facts: AuditFacts, { claims, resolves }: Lies): AuditFacts {
   const names = Object.keys({ ...facts.names, [BALANCER.name]: '', 'api.dev.kubewright.internal': '' });
   return {
     ...facts,

@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
-import type { ComponentName } from '../../facts/audit/programs.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
 import { componentOn, apiServerAddress } from '../../rules/audit/evidence/machine.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { Planned } from '../../plan/plan.ts';

@@ -1,7 +1,7 @@
-import { serverAt } from '../../facts/audit/addresses.ts';
-import { settingOf, valueOf } from '../../facts/audit/components.ts';
-import type { StaticPod } from '../../facts/audit/machine-facts.ts';
-import type { ComponentName } from '../../facts/audit/programs.ts';
+import { serverAt } from '../../facts/machine/addresses.ts';
+import { settingOf, valueOf } from '../../facts/machine/components.ts';
+import type { StaticPod } from '../../facts/machine/machine-facts.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { AuditView } from '../../rules/audit/audit-view.ts';

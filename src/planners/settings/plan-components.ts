@@ -1,5 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { serverAt } from '../../facts/audit/addresses.ts';
+import { serverAt } from '../../facts/machine/addresses.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';

@@ -1,5 +1,5 @@
-import type { Setting } from '../../facts/audit/components.ts';
-import { manifestSettings, settingOf } from '../../facts/audit/components.ts';
+import type { Setting } from '../../facts/machine/components.ts';
+import { manifestSettings, settingOf } from '../../facts/machine/components.ts';
 import type { Complaint } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,4 +1,4 @@
-import type { ComponentName } from '../../facts/audit/programs.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
 import type { Complaint } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,5 +1,5 @@
-import { hostOfServer, isNeutralHost } from '../../facts/audit/addresses.ts';
-import type { BalancerFact } from '../../facts/audit/machine-facts.ts';
+import { hostOfServer, isNeutralHost } from '../../facts/machine/addresses.ts';
+import type { BalancerFact } from '../../facts/audit/audit-facts.ts';
 import type { Complaint } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { settingOf } from '../../facts/audit/components.ts';
-import type { ComponentName } from '../../facts/audit/programs.ts';
+import { settingOf } from '../../facts/machine/components.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

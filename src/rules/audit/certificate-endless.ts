@@ -1,4 +1,4 @@
-import type { MachineCertificate } from '../../facts/audit/machine-facts.ts';
+import type { MachineCertificate } from '../../facts/audit/audit-facts.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { seenMachines } from './evidence/machine.ts';

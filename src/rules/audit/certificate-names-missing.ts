@@ -1,6 +1,6 @@
-import { addressInAnyRange, hostOfServer, isAddress, isNeutralHost } from '../../facts/audit/addresses.ts';
-import type { MachineCertificate } from '../../facts/audit/machine-facts.ts';
-import { settingOf, valueOf } from '../../facts/audit/components.ts';
+import { addressInAnyRange, hostOfServer, isAddress, isNeutralHost } from '../../facts/machine/addresses.ts';
+import type { MachineCertificate } from '../../facts/audit/audit-facts.ts';
+import { settingOf, valueOf } from '../../facts/machine/components.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,5 +1,5 @@
 import type { Severity } from '../finding.ts';
-import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/audit/programs.ts';
+import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/machine/programs.ts';
 import { classifyFlag } from '../../model/flag-table.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,5 +1,5 @@
-import { hostOfServer } from '../../facts/audit/addresses.ts';
-import { valueOf } from '../../facts/audit/components.ts';
+import { hostOfServer } from '../../facts/machine/addresses.ts';
+import { valueOf } from '../../facts/machine/components.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { componentOn } from './evidence/machine.ts';

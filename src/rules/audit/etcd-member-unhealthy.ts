@@ -1,6 +1,6 @@
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
-import { hostOfServer } from '../../facts/audit/addresses.ts';
+import { hostOfServer } from '../../facts/machine/addresses.ts';
 
 export const etcdMemberUnhealthy = defineAuditRule({
   code: 'etcd-member-unhealthy',

@@ -1,10 +1,10 @@
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
-import { hostOfServer } from '../../facts/audit/addresses.ts';
+import { hostOfServer } from '../../facts/machine/addresses.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
-import { valueOf } from '../../facts/audit/components.ts';
+import { valueOf } from '../../facts/machine/components.ts';
 
 /** Whether most members run on nodes of the cluster, as with stacked etcd and Kubespray. */
 function runsOnNodes({ members = [], machines }: AuditView): boolean {

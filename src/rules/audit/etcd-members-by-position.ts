@@ -1,4 +1,4 @@
-import { hostOfServer } from '../../facts/audit/addresses.ts';
+import { hostOfServer } from '../../facts/machine/addresses.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 

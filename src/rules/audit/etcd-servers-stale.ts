@@ -1,5 +1,5 @@
-import { hostOfServer, isNeutralHost } from '../../facts/audit/addresses.ts';
-import { settingOf } from '../../facts/audit/components.ts';
+import { hostOfServer, isNeutralHost } from '../../facts/machine/addresses.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { Severity } from '../finding.ts';
 import type { Complaint } from '../rule.ts';

@@ -1,4 +1,4 @@
-import { settingOf } from '../../facts/audit/components.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { DEFAULT_QUOTA_BYTES } from '../../model/etcd-database.ts';
 import { SPACE_WORDS, judgeSpace } from '../evidence/etcd-space.ts';

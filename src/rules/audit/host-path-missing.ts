@@ -3,7 +3,7 @@ import { defineAuditRule } from './audit-rule.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
 import { classifyFlag } from '../../model/flag-table.ts';
 import { CERTIFICATE_FLAGS, KEY_FLAGS } from '../../facts/audit/inspect-request.ts';
-import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/audit/programs.ts';
+import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/machine/programs.ts';
 
 /** Flags that name certificates and keys. */
 const NAME_PAIRS: ReadonlySet<string> = new Set([...CERTIFICATE_FLAGS, ...KEY_FLAGS]);

@@ -1,6 +1,6 @@
-import { valueOf } from '../../facts/audit/components.ts';
+import { valueOf } from '../../facts/machine/components.ts';
 import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
-import type { MachineCertificate } from '../../facts/audit/machine-facts.ts';
+import type { MachineCertificate } from '../../facts/audit/audit-facts.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { Machine } from './evidence/machine.ts';

@@ -1,10 +1,11 @@
-import { flagPairs, manifestSettings } from '../../facts/audit/components.ts';
-import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/audit/programs.ts';
+import { manifestSettings } from '../../facts/machine/components.ts';
+import { CONTROL_PLANE_PROGRAM_NAMES } from '../../facts/machine/programs.ts';
 import { complainOf } from '../rule.ts';
 import { foreignInManifest } from './advertise-address-foreign.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
-import type { MachineComponent } from '../../facts/audit/components.ts';
+import type { MachineComponent } from '../../facts/machine/components.ts';
+import { flagPairs } from '../../facts/machine/flag-pairs.ts';
 
 /** The running process counts. The manifest shows what will run after the next restart. */
 export const manifestNotRunning = defineAuditRule({

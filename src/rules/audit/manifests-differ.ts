@@ -1,4 +1,4 @@
-import type { ComponentName } from '../../facts/audit/programs.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
 import { classifyFlag } from '../../model/flag-table.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';

@@ -1,5 +1,5 @@
-import { isAddress } from '../../facts/audit/addresses.ts';
-import { settingOf } from '../../facts/audit/components.ts';
+import { isAddress } from '../../facts/machine/addresses.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { Machine } from './evidence/machine.ts';

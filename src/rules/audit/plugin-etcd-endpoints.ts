@@ -1,4 +1,4 @@
-import { hostOfServer, isNeutralHost } from '../../facts/audit/addresses.ts';
+import { hostOfServer, isNeutralHost } from '../../facts/machine/addresses.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 

@@ -1,6 +1,6 @@
-import { isAddress, isInRange } from '../../facts/audit/addresses.ts';
-import type { ComponentProcess } from '../../facts/audit/machine-facts.ts';
-import { RUNTIMES } from '../../facts/audit/programs.ts';
+import { isAddress, isInRange } from '../../facts/machine/addresses.ts';
+import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
+import { RUNTIMES } from '../../facts/machine/programs.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
@@ -28,7 +28,7 @@ function isRuntime(name: string): boolean {
   return runtimes.includes(name);
 }
 
-function judge(view: AuditView, { name, environment }: ComponentProcess): readonly string[] {
+function judge(view: AuditView, { name, environment = {} }: ProcessFact): readonly string[] {
   const value = environment['NO_PROXY'] ?? environment['no_proxy'] ?? '';
   const entries = value.split(',').map((entry) => entry.trim());
   const isListed = ({ addresses }: Machine): boolean => addresses.some((address) => entries.includes(address));

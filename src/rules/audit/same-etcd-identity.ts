@@ -1,4 +1,4 @@
-import { valueOf } from '../../facts/audit/components.ts';
+import { valueOf } from '../../facts/machine/components.ts';
 import type { Complaint } from '../rule.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';

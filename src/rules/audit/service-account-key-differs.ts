@@ -1,4 +1,4 @@
-import { settingOf } from '../../facts/audit/components.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { Machine } from './evidence/machine.ts';

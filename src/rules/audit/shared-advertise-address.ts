@@ -1,4 +1,4 @@
-import { settingOf } from '../../facts/audit/components.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import type { AuditView } from './audit-view.ts';
 import type { Machine } from './evidence/machine.ts';
 import { apiAddress, componentOn } from './evidence/machine.ts';

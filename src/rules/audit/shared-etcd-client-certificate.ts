@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { settingOf } from '../../facts/audit/components.ts';
+import { settingOf } from '../../facts/machine/components.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { componentOn } from './evidence/machine.ts';

@@ -1,4 +1,4 @@
-import { hostOfServer, isAddress, isInRange, isNeutralHost } from '../../facts/audit/addresses.ts';
+import { hostOfServer, isAddress, isInRange, isNeutralHost } from '../../facts/machine/addresses.ts';
 import { classifyField } from '../../model/flag-table.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

@@ -1,4 +1,4 @@
-import { isAddress, isInRange, isNeutralHost } from '../../facts/audit/addresses.ts';
+import { isAddress, isInRange, isNeutralHost } from '../../facts/machine/addresses.ts';
 import { complainOf } from '../rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';

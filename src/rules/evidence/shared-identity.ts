@@ -1,4 +1,5 @@
-import type { HostFacts, IdentityFacts } from '../../facts/host-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { IdentityFacts } from '../../facts/machine/machine-facts.ts';
 import type { Complaint } from '../rule.ts';
 
 /** Values that only one machine may have. Clones share them. */

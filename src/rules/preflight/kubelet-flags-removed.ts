@@ -1,3 +1,4 @@
+import { componentOf } from '../../facts/machine/components.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
@@ -10,8 +11,8 @@ export const kubeletFlagsRemoved = definePreflightRule({
   judge: ({ upgrade, kubeletFlags, snapshot }) =>
     Object.keys(upgrade?.facts ?? {}).flatMap((node) => {
       const host = hostOfNode(snapshot, node);
-      const kubelet = host.state === 'known' ? host.value.processes.find(({ name }) => name === 'kubelet') : undefined;
-      const flags = (kubelet?.args ?? []).flatMap((word) => /^--([A-Za-z][\w-]*)/.exec(word)?.[1] ?? []);
+      const kubelet = host.state === 'known' ? componentOf(host.value, 'kubelet') : undefined;
+      const flags = (kubelet?.settings ?? []).map(({ name }) => name);
       const evidence = [...new Set(flags)].filter((flag) => !kubeletFlags.includes(flag)).map((flag) => `kubelet --${flag}`);
       return evidence.length === 0 ? [] : [{ node, evidence }];
     }),

@@ -1,7 +1,8 @@
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
 import type { ClusterView } from '../../facts/audit/cluster-view.ts';
-import type { MachineFacts, StaticPod } from '../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../facts/audit/audit-facts.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import type { StaticPod } from '../../facts/machine/machine-facts.ts';
 import { foreign as foreignText } from '../../model/foreign.ts';
 import { kubespray, ourCluster } from './audit-healthy.ts';
 
@@ -21,7 +22,7 @@ export const broken = (change: (draft: SnapshotDraft) => void): AuditSnapshot =>
 /** A healthy cluster of Kubespray, with something changed. */
 export const foreign = (change: (draft: SnapshotDraft) => void): AuditSnapshot => changed(kubespray('healthy'), change);
 
-export function on(draft: SnapshotDraft, name: string): Draft<MachineFacts> {
+export function on(draft: SnapshotDraft, name: string): Draft<AuditFacts> {
   const machine = draft.machines.find((candidate) => candidate.name === name);
   if (machine?.facts.state !== 'known') throw new Error(`no machine ${name}`);
   return machine.facts.value;

@@ -1,8 +1,9 @@
 import { stringify } from 'yaml';
 import type { AuditedMachine } from '../../facts/audit/audit-snapshot.ts';
-import type { ComponentProcess, KubeconfigView, MachineCertificate, MachineFacts, ManifestFact } from '../../facts/audit/machine-facts.ts';
+import type { AuditFacts, KubeconfigView, MachineCertificate } from '../../facts/audit/audit-facts.ts';
+import type { ManifestFact, ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
-import { yamlLeaves } from '../../facts/audit/yaml-leaves.ts';
+import { yamlLeaves } from '../../facts/machine/yaml-leaves.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
 
@@ -139,7 +140,7 @@ function certificatesOf({ name, address, isControlPlane }: OurNode): Readonly<Re
   };
 }
 
-function publicKeysOf(certificates: Readonly<Record<string, MachineCertificate>>): MachineFacts['publicKeys'] {
+function publicKeysOf(certificates: Readonly<Record<string, MachineCertificate>>): AuditFacts['publicKeys'] {
   const ofCertificates = Object.entries(certificates).filter(([path, { isCA }]) => !isCA || path === `${PKI}/ca.crt`);
   const sa = known(sha256('service account'));
   return { ...Object.fromEntries(ofCertificates.map(([path, { publicKey }]) => [path.replace(/\.crt$/, '.key'), known(publicKey)])), [`${PKI}/sa.key`]: sa, [`${PKI}/sa.pub`]: sa };
@@ -161,7 +162,7 @@ function kubeconfigsOf({ name, address, isControlPlane }: OurNode): Readonly<Rec
   };
 }
 
-function processesOf(node: OurNode, commands: Readonly<Record<string, readonly string[]>>): readonly ComponentProcess[] {
+function processesOf(node: OurNode, commands: Readonly<Record<string, readonly string[]>>): readonly ProcessFact[] {
   const kubelet = [
     ...['/usr/local/bin/kubelet', '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf', '--kubeconfig=/etc/kubernetes/kubelet.conf'],
     ...['--config=/var/lib/kubelet/config.yaml', `--node-ip=${node.address}`],
@@ -185,7 +186,7 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
   const parsed = yamlLeaves(KUBELET_CONFIG);
   const leaves = 'why' in parsed ? [] : parsed.leaves;
   const last = address.split('.').at(-1) ?? '';
-  const facts: MachineFacts = {
+  const facts: AuditFacts = {
     identity: {
       hostname: name,
       machineId: sha256(`machine ${name}`).slice(0, 32),
@@ -193,7 +194,6 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
       macs: { host0: `f6:2f:89:3e:ad:${last}`, cni0: `d6:44:a6:13:98:${last}` },
       sshHostKeys: [`ssh-ed25519 ${name}`],
     },
-    container: 'systemd-nspawn',
     addresses: [
       { interface: 'lo', address: '127.0.0.1', prefixLength: 8 },
       { interface: 'lo', address: '::1', prefixLength: 128, isFloating: true },

@@ -1,5 +1,6 @@
 import type { ClusterFacts, EtcdMemberFact, NodeFact, WorkloadFact } from '../../facts/cluster-facts.ts';
-import type { CertificateFact, FileFact, HostFacts, ProcessFact } from '../../facts/host-facts.ts';
+import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
+import type { CertificateFact, ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { PodAnswer, PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';

@@ -1,5 +1,6 @@
 import { KUBELET_CLIENT_CERTIFICATE, PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import type { CertificateFact, HostFacts } from '../../facts/host-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { nearExpiry } from '../evidence/near-expiry.ts';
 import type { Verdict } from '../rule.ts';
 import { complainOf, defineRule } from '../rule.ts';

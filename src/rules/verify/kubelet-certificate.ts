@@ -1,6 +1,6 @@
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import type { CertificateFact } from '../../facts/host-facts.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { FIX_REQUEST, WHY_CERTIFICATE, openRequest } from '../evidence/serving-request-words.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import type { Verdict } from '../rule.ts';

@@ -1,5 +1,6 @@
-import type { CertificateFact, HostFacts } from '../../facts/host-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { isOrdinaryInCertificates } from '../evidence/ordinary-words.ts';
 import { complainOf } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';

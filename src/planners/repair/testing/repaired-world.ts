@@ -2,11 +2,12 @@ import { stringify } from 'yaml';
 import { bareHost } from '../../../facts/bare-host.ts';
 import type { AuditSnapshot, AuditedMachine } from '../../../facts/audit/audit-snapshot.ts';
 import type { ClusterView } from '../../../facts/audit/cluster-view.ts';
-import type { MachineFacts, StaticPod } from '../../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../../facts/audit/audit-facts.ts';
 import { parseManifest } from '../../../facts/probes/manifests.ts';
 import { RESTART_DUE_ANNOTATION } from '../../../facts/cluster-facts.ts';
 import type { ClusterFacts } from '../../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../../facts/host-facts.ts';
+import type { StaticPod } from '../../../facts/machine/machine-facts.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { hostOf } from '../../../facts/snapshot.ts';
 import { mergeProbes } from '../../../facts/probe-request.ts';
@@ -50,7 +51,7 @@ function hostFacts({ name, facts }: AuditedMachine): Fact<HostFacts> {
   return known({ ...bareHost(name), files, processes, kubeconfigs: servers, certificates: { ...certificates } });
 }
 
-function filesThere({ directories, joinFiles }: MachineFacts): readonly string[] {
+function filesThere({ directories, joinFiles }: AuditFacts): readonly string[] {
   return [...Object.entries(directories).flatMap(([directory, names]) => names.map((name) => `${directory}/${name}`)), ...joinFiles.map(({ path }) => path)];
 }
 
@@ -125,7 +126,7 @@ export function afterRepair(
   return { snapshot, audited: { machines, cluster: clusterAfter(audited.cluster, snapshot.cluster) } };
 }
 
-function machineAfter({ facts }: AuditedMachine, after: Fact<HostFacts>): Fact<MachineFacts> {
+function machineAfter({ facts }: AuditedMachine, after: Fact<HostFacts>): Fact<AuditFacts> {
   if (facts.state !== 'known' || after.state !== 'known') return facts;
   const { files, processes, kubeconfigs, certificates } = after.value;
   const { value } = facts;

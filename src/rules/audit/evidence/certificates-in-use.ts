@@ -1,6 +1,6 @@
-import type { MachineCertificate } from '../../../facts/audit/machine-facts.ts';
-import { settingOf } from '../../../facts/audit/components.ts';
-import type { ComponentName } from '../../../facts/audit/programs.ts';
+import type { MachineCertificate } from '../../../facts/audit/audit-facts.ts';
+import { settingOf } from '../../../facts/machine/components.ts';
+import type { ComponentName } from '../../../facts/machine/programs.ts';
 import type { Machine } from './machine.ts';
 import { componentOn } from './machine.ts';
 import { usedKubeconfigs } from './kubeconfigs-of-machines.ts';

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../../../facts/audit/cluster-view.ts';
-import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/audit/addresses.ts';
-import { valueOf } from '../../../facts/audit/components.ts';
+import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/machine/addresses.ts';
+import { valueOf } from '../../../facts/machine/components.ts';
 import type { Present } from './present.ts';
 import { componentOn, seenMachines } from './machine.ts';
 import { KUBEADM, listAt } from './shared-documents.ts';

@@ -1,5 +1,5 @@
-import type { KubeconfigView } from '../../../facts/audit/machine-facts.ts';
-import { componentOf, valueOf } from '../../../facts/audit/components.ts';
+import type { KubeconfigView } from '../../../facts/audit/audit-facts.ts';
+import { componentOf, valueOf } from '../../../facts/machine/components.ts';
 import type { Severity } from '../../finding.ts';
 import type { Complaint } from '../../rule.ts';
 import { complainBySeverity } from '../../rule.ts';

@@ -1,10 +1,10 @@
 import type { AuditedMachine } from '../../../facts/audit/audit-snapshot.ts';
-import { hostOfServer } from '../../../facts/audit/addresses.ts';
-import type { MachineComponent } from '../../../facts/audit/components.ts';
-import { componentOf } from '../../../facts/audit/components.ts';
-import type { MachineFacts } from '../../../facts/audit/machine-facts.ts';
+import { hostOfServer } from '../../../facts/machine/addresses.ts';
+import type { MachineComponent } from '../../../facts/machine/components.ts';
+import { componentOf } from '../../../facts/machine/components.ts';
+import type { AuditFacts } from '../../../facts/audit/audit-facts.ts';
 import { addressesOfMachine } from '../../../facts/audit/machines-of-cluster.ts';
-import type { ComponentName } from '../../../facts/audit/programs.ts';
+import type { ComponentName } from '../../../facts/machine/programs.ts';
 import type { NodeFact } from '../../../facts/cluster-facts.ts';
 
 /** One machine of the cluster, with its Node object and the facts from the machine itself. */
@@ -13,7 +13,7 @@ export interface Machine {
   readonly isControlPlane: boolean;
   readonly node: NodeFact | undefined;
   /** Undefined if it could not be looked at. */
-  readonly facts: MachineFacts | undefined;
+  readonly facts: AuditFacts | undefined;
   /** Why it could not be looked at, or empty. */
   readonly unseen: string;
   /** Addresses that only this machine has, as it reports them. */
@@ -49,8 +49,8 @@ export function componentOn({ facts }: Machine, name: ComponentName): MachineCom
 }
 
 /** Machines that were looked at, with their facts. */
-export function seenMachines({ machines }: { readonly machines: readonly Machine[] }): readonly (Machine & { readonly facts: MachineFacts })[] {
-  return machines.filter((machine): machine is Machine & { readonly facts: MachineFacts } => machine.facts !== undefined);
+export function seenMachines({ machines }: { readonly machines: readonly Machine[] }): readonly (Machine & { readonly facts: AuditFacts })[] {
+  return machines.filter((machine): machine is Machine & { readonly facts: AuditFacts } => machine.facts !== undefined);
 }
 
 /** The address that other machines use for this one. */

@@ -1,5 +1,5 @@
 import type { AuditView } from '../audit-view.ts';
-import { isAddress } from '../../../facts/audit/addresses.ts';
+import { isAddress } from '../../../facts/machine/addresses.ts';
 
 /** Names of the machines in the cluster, and of those that left it. */
 export function namesOfMachines(view: AuditView): { readonly present: readonly string[]; readonly gone: readonly string[] } {

@@ -1,4 +1,4 @@
-import type { MachineFacts } from '../../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../../facts/audit/audit-facts.ts';
 import type { IdentityPart } from '../../evidence/shared-identity.ts';
 import { IDENTITY, complainOfShared } from '../../evidence/shared-identity.ts';
 import type { Complaint } from '../../rule.ts';
@@ -6,7 +6,7 @@ import type { AuditView } from '../audit-view.ts';
 import type { Machine } from './machine.ts';
 import { seenMachines } from './machine.ts';
 
-type Seen = Machine & { readonly facts: MachineFacts };
+type Seen = Machine & { readonly facts: AuditFacts };
 
 /** Returns one complaint for each value that two machines share although it must be unique. */
 export function sharedByMachines(view: AuditView, words: string, of: (machine: Seen) => readonly string[]): readonly Complaint[] {

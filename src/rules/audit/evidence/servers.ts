@@ -1,4 +1,4 @@
-import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/audit/addresses.ts';
+import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/machine/addresses.ts';
 import type { Severity } from '../../finding.ts';
 import type { AuditView } from '../audit-view.ts';
 import type { Machine } from './machine.ts';

@@ -1,5 +1,5 @@
-import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/audit/addresses.ts';
-import { settingOf } from '../../../facts/audit/components.ts';
+import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/machine/addresses.ts';
+import { settingOf } from '../../../facts/machine/components.ts';
 import type { Complaint } from '../../rule.ts';
 import { componentOn } from './machine.ts';
 import { classifyFlag } from '../../../model/flag-table.ts';

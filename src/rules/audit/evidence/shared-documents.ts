@@ -1,7 +1,7 @@
 import type { ClusterView } from '../../../facts/audit/cluster-view.ts';
-import type { YamlLeaf } from '../../../facts/audit/yaml-leaves.ts';
+import type { YamlLeaf } from '../../../facts/machine/yaml-leaves.ts';
 import { shownValue } from '../../../facts/audit/credentials.ts';
-import { yamlLeaves } from '../../../facts/audit/yaml-leaves.ts';
+import { yamlLeaves } from '../../../facts/machine/yaml-leaves.ts';
 import type { SharedPlace } from '../../repair.ts';
 
 /** Entries of ConfigMaps that configure every node. */

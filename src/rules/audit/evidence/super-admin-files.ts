@@ -1,9 +1,9 @@
-import type { MachineFacts } from '../../../facts/audit/machine-facts.ts';
+import type { AuditFacts } from '../../../facts/audit/audit-facts.ts';
 
 const FILE = 'super-admin.conf';
 
 interface Seen {
-  readonly facts: MachineFacts;
+  readonly facts: AuditFacts;
 }
 
 /** Paths of super-admin.conf in the directories that were listed. */

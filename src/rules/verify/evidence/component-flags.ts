@@ -1,3 +1,4 @@
+import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { addressesIn } from '../../evidence/tokens.ts';
 import type { ExpectedNode } from '../expected-cluster.ts';
 
@@ -12,13 +13,7 @@ export type Flags = ReadonlyMap<string, readonly string[]>;
 
 export function flagsOf(args: readonly string[]): Flags {
   const flags = new Map<string, string[]>();
-  args.forEach((arg, index) => {
-    if (!arg.startsWith('--')) return;
-    const [name = '', ...value] = arg.slice(2).split('=');
-    const next = args[index + 1];
-    const given = value.length > 0 ? value.join('=') : next !== undefined && !next.startsWith('--') ? next : '';
-    flags.set(name, [...(flags.get(name) ?? []), given]);
-  });
+  for (const [name, value] of flagPairs(args)) flags.set(name, [...(flags.get(name) ?? []), value]);
   return flags;
 }
 

@@ -1,14 +1,8 @@
 import type { Fact } from '../../plan/fact.ts';
-import type { AddressFact, CertificateFact, IdentityFacts, KubeconfigFact, ProcessFact } from '../host-facts.ts';
+import type { CertificateFact, KubeconfigFact, KubeletConfigFact, LineSetting, LineText, MachineFacts, ManifestFact } from '../machine/machine-facts.ts';
 
-/** One machine of a cluster as an audit sees it. Any tool may have made the cluster, so the paths come from the machine's processes. */
-export interface MachineFacts {
-  readonly identity: IdentityFacts;
-  readonly addresses: readonly AddressFact[];
-  /** `none` if the machine is not a container. */
-  readonly container: string;
-  /** Processes of the components. Those of clusters in containers are left out. */
-  readonly processes: readonly ComponentProcess[];
+/** A machine as an audit sees it. Any tool may have made the cluster, so the paths come from the machine's processes. */
+export interface AuditFacts extends MachineFacts {
   /** Files in the directory from which the kubelet reads static pods. */
   readonly manifests: readonly ManifestFact[];
   /** The configuration that the running kubelet uses. */
@@ -16,7 +10,6 @@ export interface MachineFacts {
   readonly units: Readonly<Record<string, UnitSettings>>;
   /** Directories and files that show which deployment tool was used. */
   readonly marks: readonly string[];
-  /** The requested paths. A missing one is `absent`. */
   readonly files: Readonly<Record<string, PathFact>>;
   /** Names of the files in the directories of certificates. */
   readonly directories: Readonly<Record<string, readonly string[]>>;
@@ -32,60 +25,6 @@ export interface MachineFacts {
   readonly names: Readonly<Record<string, readonly string[]>>;
   /** Whether the servers that kubeconfigs name answered. */
   readonly answers: Readonly<Record<string, boolean>>;
-}
-
-export interface ComponentProcess extends ProcessFact {
-  /** Only variables that configure etcd or name proxies. */
-  readonly environment: Readonly<Record<string, string>>;
-  /** The systemd unit of the process. Empty in a pod. */
-  readonly unit: string;
-}
-
-/** A text and its line number, from 1. */
-export interface LineText {
-  readonly text: string;
-  readonly line: number;
-}
-
-export interface LineSetting {
-  readonly name: string;
-  readonly value: string;
-  readonly line: number;
-}
-
-export type ManifestFact = StaticPod | BrokenManifest;
-
-export interface StaticPod {
-  readonly path: string;
-  readonly type: 'pod';
-  readonly name: string;
-  readonly component: string;
-  readonly image: string;
-  readonly args: readonly LineText[];
-  /** Only proxy variables, without credentials. */
-  readonly environment: readonly LineSetting[];
-  readonly hostPaths: readonly HostPath[];
-  /** `host:port` of this machine's API server as kubeadm wrote it into the manifest. Extra arguments do not change it. */
-  readonly advertisedEndpoint?: string;
-}
-
-export interface HostPath {
-  readonly path: string;
-  readonly line: number;
-  /** Whether the kubelet creates a missing path. */
-  readonly isMade: boolean;
-}
-
-export interface BrokenManifest {
-  readonly path: string;
-  readonly type: 'broken';
-  readonly why: string;
-}
-
-export interface KubeletConfigFact {
-  readonly path: string;
-  /** Field path to value. */
-  readonly fields: Readonly<Record<string, LineText>>;
 }
 
 export interface UnitSettings {

@@ -1,4 +1,7 @@
-import type { ComponentProcess, LineSetting, ManifestFact, StaticPod } from './machine-facts.ts';
+import { flagPairs } from './flag-pairs.ts';
+import { manifestsOf } from './kubelet-files.ts';
+import type { KubeletSource } from './kubelet-files.ts';
+import type { LineSetting, ProcessFact, StaticPod } from './machine-facts.ts';
 import type { ComponentName } from './programs.ts';
 
 /** One flag of a component that is in effect, and where it is set. */
@@ -13,28 +16,14 @@ export interface Setting {
 /** A component of a machine. If it does not run, its settings come from its manifest. */
 export interface MachineComponent {
   readonly name: ComponentName;
-  readonly process: ComponentProcess | undefined;
+  readonly process: ProcessFact | undefined;
   readonly manifest: StaticPod | undefined;
   readonly settings: readonly Setting[];
 }
 
 /** Facts of a machine from which components are read. */
-export interface ComponentSource {
-  readonly processes: readonly ComponentProcess[];
-  readonly manifests: readonly ManifestFact[];
+export interface ComponentSource extends KubeletSource {
   readonly environmentFiles?: Readonly<Record<string, readonly LineSetting[]>>;
-}
-
-/** Flags of a command line, as `--name=value` or `--name value`. */
-export function flagPairs(words: readonly string[]): readonly (readonly [name: string, value: string])[] {
-  return words.flatMap((word, index) => {
-    if (!/^--?[a-zA-Z]/.test(word)) return [];
-    const bare = word.replace(/^--?/, '');
-    const at = bare.indexOf('=');
-    if (at !== -1) return [[bare.slice(0, at), bare.slice(at + 1)] as const];
-    const next = words[index + 1];
-    return [[bare, next === undefined || next.startsWith('-') ? '' : next] as const];
-  });
 }
 
 /** etcd also reads flags from environment variables: `ETCD_LISTEN_PEER_URLS` is `--listen-peer-urls`. */
@@ -57,7 +46,7 @@ export function componentOf(source: ComponentSource, name: ComponentName): Machi
 
 function readComponent(source: ComponentSource, name: ComponentName): MachineComponent | undefined {
   const process = source.processes.find((candidate) => candidate.name === name);
-  const manifest = source.manifests.find((candidate): candidate is StaticPod => candidate.type === 'pod' && candidate.component === name);
+  const manifest = manifestsOf(source).find((candidate): candidate is StaticPod => candidate.type === 'pod' && candidate.component === name);
   if (process === undefined && manifest === undefined) return undefined;
   const settings = process === undefined ? manifestSettings(manifest) : processSettings(process, manifest, source.environmentFiles ?? {});
   return { name, process, manifest, settings };
@@ -81,18 +70,18 @@ export function manifestSettings(manifest: StaticPod | undefined): readonly Sett
   });
 }
 
-function processSettings(process: ComponentProcess, manifest: StaticPod | undefined, files: NonNullable<ComponentSource['environmentFiles']>): readonly Setting[] {
+function processSettings(process: ProcessFact, manifest: StaticPod | undefined, files: NonNullable<ComponentSource['environmentFiles']>): readonly Setting[] {
   const written = manifestSettings(manifest);
   const given = flagPairs(process.args).map(([name, value]) => ({
     name,
     value,
     where: written.find((setting) => setting.name === name && setting.value === value)?.where ?? `${process.name}, process ${process.pid}`,
   }));
-  const fromEnvironment = process.name === 'etcd' ? Object.entries(process.environment).filter(([variable]) => variable.startsWith('ETCD_')) : [];
+  const fromEnvironment = process.name === 'etcd' ? Object.entries(process.environment ?? {}).filter(([variable]) => variable.startsWith('ETCD_')) : [];
   return [...fromEnvironment.map(([variable, value]) => ({ name: flagOfVariable(variable), value, where: placeOf(variable, value, process, files) })), ...given];
 }
 
-function placeOf(variable: string, value: string, process: ComponentProcess, files: NonNullable<ComponentSource['environmentFiles']>): string {
+function placeOf(variable: string, value: string, process: ProcessFact, files: NonNullable<ComponentSource['environmentFiles']>): string {
   for (const [path, settings] of Object.entries(files)) {
     const found = settings.findLast((setting) => setting.name === variable && setting.value === value);
     if (found !== undefined) return `${path}:${found.line}`;
