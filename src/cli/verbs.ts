@@ -13,7 +13,6 @@ import type * as CheckCluster from '../app/deploy/check-cluster.ts';
 import type * as CheckConsents from '../app/consents/check-consents.ts';
 import type * as ClusterFile from '../app/files/cluster-file.ts';
 import type * as ReviewedPlan from '../app/files/reviewed-plan.ts';
-import type * as RefuseUnreviewed from '../app/refusals/refuse-unreviewed.ts';
 import type * as ClusterFileSchema from '../app/files/cluster-file-schema.ts';
 import type * as InitClusterFile from '../app/files/init-cluster-file.ts';
 import type * as Kubeconfig from '../app/kubeconfigs/kubeconfig.ts';
@@ -49,7 +48,7 @@ export interface Verbs {
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;
   readonly plan: () => Promise<Pick<typeof PlanCluster, 'planCluster'>>;
-  readonly reviewedPlan: () => Promise<Pick<typeof ReviewedPlan, 'readReviewedPlan'> & Pick<typeof RefuseUnreviewed, 'refuseUnreviewed'>>;
+  readonly reviewedPlan: () => Promise<Pick<typeof ReviewedPlan, 'readReviewedPlan'>>;
   readonly check: () => Promise<Pick<typeof CheckCluster, 'checkCluster'> & Pick<typeof CheckConsents, 'checkCodes'>>;
   readonly lock: () => Promise<Pick<typeof ArtifactLock, 'writeLock'> & Pick<typeof LockArtifacts, 'lockArtifacts'>>;
   readonly apply: () => Promise<Pick<typeof ApplyCluster, 'applyCluster'>>;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Fleet } from '../app/look/observe-fleet.ts';
-import type { PlannedCluster } from '../app/deploy/plan-cluster.ts';
+import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterEntry } from '../planners/testing/any-cluster.ts';

@@ -3,7 +3,7 @@ import { applyCluster } from '../app/run/apply-cluster.ts';
 import type { ApplyOutcome } from '../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { Fleet } from '../app/look/observe-fleet.ts';
-import type { PlannedCluster } from '../app/deploy/plan-cluster.ts';
+import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { planClusterCaRotation } from '../app/keys/plan-ca-rotation.ts';
 import { planClusterSaKeyRotation } from '../app/keys/plan-sa-key-rotation.ts';
 import { planCertsRenewal } from '../app/keys/plan-certs-renewal.ts';
@@ -31,6 +31,9 @@ import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
 import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
+import { PREVIEW, TRIAL } from '../app/flow/purpose.ts';
+import type { RunWatcher } from '../app/flow/run-and-verify.ts';
+import { runOperation } from '../app/flow/run-operation.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
@@ -117,7 +120,7 @@ export function planFor(
     readonly onProgress?: (line: string) => void;
   } = {},
 ): Promise<PlannedCluster> {
-  return planWithArtifacts(loaded, madeFor, { fleet, signal: never(), onProgress, collect, dead, changed, until, restoring });
+  return planWithArtifacts(loaded, madeFor, { fleet, signal: never(), onProgress, purpose: collect ? TRIAL : PREVIEW, dead, changed, until, restoring });
 }
 
 export interface Hooks {
@@ -134,15 +137,8 @@ export type Command = (world: SimWorld, loaded: LoadedCluster, hooks?: Hooks) =>
 export const applyOnceOn: Command = (world, loaded, hooks) => carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks);
 
 /** `kubewright apply --yes`. An upgrade over several minor versions has one plan for each. */
-export const applyOn: Command = async (world, loaded, hooks = {}) => {
-  const end = await applyOnceOn(world, loaded, hooks);
-  const { stages = [] } = end.planned.json;
-  if (stages.length < 2 || end.outcome?.exitCode !== 0 || world.until !== undefined) return end;
-  const { onRecord } = hooks;
-  const before = end.records;
-  const next = await applyOn(world, loaded, { ...hooks, ...(onRecord && { onRecord: (attempt) => onRecord({ ...attempt, records: [...before, ...attempt.records] }) }) });
-  return { ...next, records: [...before, ...next.records] };
-};
+export const applyOn: Command = (world, loaded, hooks) =>
+  carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks, { plansAgain: world.until === undefined });
 
 /** `kubewright restore --yes` with this backup. */
 export const restoreOn =
@@ -167,14 +163,14 @@ export const resetMachinesOn = (world: SimWorld, loaded: LoadedCluster, only: re
     world.said.push(line);
     if (line.includes('the file is believed')) world.violations.push(line);
   };
-  return carryOut(world, ({ fleet }) => world.clock.drive(planClusterReset(loaded, { fleet, signal: never(), onProgress, collect: true, allowed: [], only })), hooks);
+  return carryOut(world, ({ fleet }) => world.clock.drive(planClusterReset(loaded, { fleet, signal: never(), onProgress, purpose: TRIAL, allowed: [], only })), hooks);
 };
 
 /** `kubewright rotate encryption-key --yes`. */
 export const rotateOn: Command = (world, loaded, hooks) =>
   carryOut(
     world,
-    ({ fleet }) => world.clock.drive(planEncryptionKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), collect: true })),
+    ({ fleet }) => world.clock.drive(planEncryptionKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })),
     hooks,
   );
 
@@ -187,7 +183,7 @@ export const rotateCaUntil =
   (world, loaded, hooks) =>
     carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planClusterCaRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), collect: true, onlyPrepares })),
+      ({ fleet }) => world.clock.drive(planClusterCaRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL, onlyPrepares })),
       hooks,
     );
 
@@ -200,42 +196,68 @@ export const rotateSaKeyUntil =
   (world, loaded, hooks) =>
     carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planClusterSaKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), collect: true, until })),
+      ({ fleet }) => world.clock.drive(planClusterSaKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL, until })),
       hooks,
     );
 
 /** `kubewright certs renew --yes`. */
 export const renewOn: Command = (world, loaded, hooks) =>
-  carryOut(world, ({ fleet }) => world.clock.drive(planCertsRenewal(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), collect: true })), hooks);
+  carryOut(world, ({ fleet }) => world.clock.drive(planCertsRenewal(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })), hooks);
 
 /** `kubewright recover --yes`, with `--dead` for the world's dead nodes. */
 export const recoverOn: Command = (world, loaded, hooks) => {
-  const context = { signal: never(), onProgress: (line: string) => world.said.push(line), collect: true, dead: world.dead, clock: pollClockOf(world.clock) };
+  const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL, dead: world.dead, clock: pollClockOf(world.clock) };
   return carryOut(world, ({ fleet }) => world.clock.drive(planClusterRecovery(loaded, { ...context, fleet })), hooks);
 };
 
 /** `kubewright etcd defrag --yes`. */
 export const defragOn: Command = (world, loaded, hooks) =>
-  carryOut(world, ({ fleet }) => world.clock.drive(planEtcdDefragmentation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), collect: true })), hooks);
+  carryOut(
+    world,
+    ({ fleet }) => world.clock.drive(planEtcdDefragmentation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })),
+    hooks,
+  );
 
+/** Runs the product's flow in one process, for a user who agrees to every plan. */
 async function carryOut(
   world: SimWorld,
   plan: (operator: SimOperator) => Promise<RunnablePlan>,
   { onRecord = () => undefined, change = (made) => made }: Hooks = {},
+  { plansAgain = false } = {},
 ): Promise<AttemptEnd> {
   const operator = new SimOperator(world);
-  const made = await plan(operator);
-  const planned = { ...made, plan: change(made.plan) };
-  world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
-  let journal = '';
   const records: RunEvent[] = [];
-  const emit = (event: RunEvent): void => {
+  const plans: RunnablePlan[] = [];
+  const planNow = async (): Promise<RunnablePlan> => {
+    const made = await plan(operator);
+    return { ...made, plan: change(made.plan) };
+  };
+  const onEvent = (event: RunEvent): void => {
     if (!operator.isAlive) throw new Killed();
     if (!isJournalled(event)) return;
     records.push(event);
     onRecord({ operator, records });
     if (!operator.isAlive) throw new Killed();
   };
+  const end = await runOperation(
+    { command: 'apply', plan: planNow, planNext: plansAgain ? planNow : undefined },
+    { show: (planned) => plans.push(planned), agrees: async () => true, watch: () => UNWATCHED, onProgress: () => undefined },
+    { fleet: operator.fleet, signal: never(), applyCluster: (planned) => runOn(world, planned, { operator, records }, onEvent) },
+  ).catch(unlessKilled);
+  operator.kill();
+  const planned = plans.at(-1);
+  if (planned === undefined) throw new Error('nothing was planned');
+  return { planned, records, outcome: end?.kind === 'ran' ? end.outcome : undefined };
+}
+
+/** The simulation takes the engine's own events. */
+const UNWATCHED: RunWatcher = { onEvent: () => undefined, onLine: () => undefined, [Symbol.dispose]: () => undefined };
+
+/** Runs one plan in the world's time, with a journal in memory. Throws `Killed`. */
+async function runOn(world: SimWorld, planned: RunnablePlan, { operator, records }: Attempt, emit: (event: RunEvent) => void): Promise<ApplyOutcome> {
+  world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
+  const earlier = records.length;
+  let journal = '';
   const openJournal = (): { path: string; append: (event: RunEvent) => void; close: () => void } => ({
     path: 'memory',
     append: (event) => {
@@ -254,9 +276,9 @@ async function carryOut(
     packing: NO_PACKING,
   });
   const outcome = await world.clock.drive(work.catch(unlessKilled));
-  operator.kill();
-  if (planned.plan.steps.length > 0 && decodeJournal(journal).events.length !== records.length) world.violations.push('the journal does not hold what happened');
-  return { planned, records, outcome };
+  if (planned.plan.steps.length > 0 && decodeJournal(journal).events.length !== records.length - earlier) world.violations.push('the journal does not hold what happened');
+  if (outcome === undefined) throw new Killed();
+  return outcome;
 }
 
 function unlessKilled(error: unknown): undefined {

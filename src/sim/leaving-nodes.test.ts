@@ -21,6 +21,7 @@ import { settleWorld } from './sim-controllers.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
+import { PREVIEW } from '../app/flow/purpose.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -153,7 +154,7 @@ describe('the old machine of a replaced node acts as that node', () => {
   /** `loaded` has the address from `--node`, and `unedited` is the file. */
   function reset(world: SimWorld, loaded: LoadedCluster, machine: string) {
     const { fleet } = new SimOperator(world);
-    const context = { fleet: new Map([...fleet, [laneId('w-1'), fleet.get(laneId(machine))!]]), signal, onProgress: () => undefined, allowed: [], only: ['w-1'] };
+    const context = { fleet: new Map([...fleet, [laneId('w-1'), fleet.get(laneId(machine))!]]), signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [], only: ['w-1'] };
     return world.clock.drive(planClusterReset(loaded, context));
   }
 

@@ -9,6 +9,7 @@ import { applyOn, loadedOf, resetMachinesOn } from './deployment.ts';
 import { NO_LINES } from './ledger-on-disk.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
+import { PREVIEW } from '../app/flow/purpose.ts';
 
 const loaded = loadedOf(clusterOf(plainEntry));
 
@@ -39,7 +40,7 @@ it.each(['w-1', 'cp-1'])('%s, which still serves, is not reset', async (name) =>
 
 const planOf = (world: SimWorld, context: Partial<ResetContext>) =>
   world.clock.drive(
-    planClusterReset(loaded, { fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: () => undefined, collect: false, allowed: [], ...context }),
+    planClusterReset(loaded, { fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [], ...context }),
   );
 
 it('a node that only the cluster has leaves it with the next apply', async () =>

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
-import type { Consent } from '../app/deploy/preflight.ts';
+import type { Consent } from '../app/consents/consents.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -64,7 +64,7 @@ describe('a member that never started, at an address that is not in the file', (
     const world = afterDeath(wanted);
     const { signal } = new AbortController();
     setMaxListeners(0, signal);
-    const context = { fleet: new SimOperator(world).fleet, signal, onProgress: () => undefined, consents: { allowed } };
+    const context = { fleet: new SimOperator(world).fleet, signal, onProgress: () => undefined, purpose: { kind: 'run', consents: { allowed } } as const };
     return world.clock.drive(planWithArtifacts(loadedOf(wanted), madeFor, context));
   };
 

@@ -19,6 +19,7 @@ import { ask } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
+import { PREVIEW } from '../../src/app/flow/purpose.ts';
 
 const WITNESS = 'cp-1';
 const never = new AbortController().signal;
@@ -39,7 +40,7 @@ const ALL_WELL: Outcome = { exitCode: 0, failed: [], refused: [], errors: [] };
 async function applyHeld(clusterFile: string, record: ContractRecord): Promise<Outcome> {
   const loaded = await readClusterFile(clusterFile);
   await using open = openFleet(loaded.cluster, { signal: never });
-  const planned = await planCluster(loaded, { fleet: open.fleet, signal: never, onProgress: () => undefined });
+  const planned = await planCluster(loaded, { fleet: open.fleet, signal: never, onProgress: () => undefined, purpose: PREVIEW });
   const fleet = contractFleet({ fleet: open.fleet, witness: laneId(WITNESS), steps: planned.plan.steps, record });
   const { exitCode, failed } = await applyCluster({ ...planned, fleet }, { fleet, signal: never, emit: () => undefined, onWarning: () => undefined });
   return {

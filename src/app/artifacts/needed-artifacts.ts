@@ -3,6 +3,8 @@ import { etcdBridgeArtifacts, uploadArtifacts } from '../../artifacts/artifact.t
 import { AppError } from '../../errors/app-error.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
+import type { DeployInput } from '../../planners/plan-deploy.ts';
+import { plansEtcdBridge, plannedParts } from '../../planners/plan-deploy.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource } from './artifact-source.ts';
 
@@ -39,6 +41,11 @@ export function neededArtifacts({ names, words }: Pick<ArtifactSource, 'names' |
   }
   const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false)].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
+}
+
+/** Artifacts that the plan for these machines needs. */
+export function artifactsForPlan(source: ArtifactSource, input: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): readonly ArtifactName[] {
+  return neededArtifacts(source, { parts: plannedParts(input), etcdBridge: plansEtcdBridge(input), uploads: input.cluster.wide.backup?.upload !== undefined });
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */

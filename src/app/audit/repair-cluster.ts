@@ -12,18 +12,16 @@ import { observeSettled } from '../look/observe-settled.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
-import { journalDirectory, leftByLastRun } from '../run/run-journal.ts';
+import { sayWhatIsLeft } from '../run/run-journal.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { AuditRequest } from './audit-cluster.ts';
 import { lookAtCluster, onlyOf, reportOf } from './audit-cluster.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 export interface RepairRequest extends AuditRequest {
   /** Codes of the findings to repair. Default: all errors and warnings. */
   readonly only: readonly string[];
-  /** Whether to wait for running scripts of an earlier run. Otherwise they end the command. */
-  readonly collect: boolean;
-  /** See `SettleContext`. */
-  readonly takeOver?: string | undefined;
+  readonly purpose: Purpose;
 }
 
 /** A plan that repairs findings of an audit. */
@@ -42,7 +40,7 @@ export interface PlannedRepair extends RunnablePlan {
  * because no repair is safe without one.
  */
 export async function planClusterRepair(request: RepairRequest): Promise<PlannedRepair> {
-  const { signal, only, collect, takeOver, onProgress = () => undefined } = request;
+  const { signal, only, purpose, onProgress = () => undefined } = request;
   const now = new Date();
   const { snapshot: audited, fleet } = await lookAtCluster(request);
   const view = auditView(audited, now);
@@ -50,9 +48,9 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   const { findings } = chosen;
   const cluster = nameOf(view);
   const journalName = cluster;
-  if (collect) sayWhatIsLeft(journalName, onProgress);
+  sayWhatIsLeft(journalName, { purpose, onProgress });
   const controlPlanes = view.controlPlanes.filter(({ facts }) => facts !== undefined).map(laneOfMachine);
-  const snapshot = await observeSettled(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, collect, takeOver });
+  const snapshot = await observeSettled(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, purpose });
   const { plan, refused, byHand } = planRepair({ findings, view, snapshot });
   if (whyNoApi({ view, snapshot }) !== undefined && refused.length > 0)
     throw new AppError('cluster-unreachable', 'no API server answers, and every repair needs one; nothing was changed', {
@@ -82,9 +80,4 @@ const DEFAULT_NAME = 'kubernetes';
 function nameOf(view: AuditView): string {
   const name = sharedValueAt(view, KUBEADM, 'clusterName')?.value ?? '';
   return /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/.test(name) ? name : DEFAULT_NAME;
-}
-
-function sayWhatIsLeft(journalName: string, onProgress: (line: string) => void): void {
-  const left = leftByLastRun(journalDirectory(journalName));
-  if (left !== undefined) onProgress(left);
 }

@@ -5,7 +5,7 @@ import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { wordsOfConsent } from './consent-words.ts';
-import type { Consent, Consents } from '../deploy/preflight.ts';
+import type { Consent, Consents } from './consents.ts';
 import { UNSTARTED_MEMBER } from './member-consents.ts';
 import { MEMBERSHIP_CODES, isOfMembership } from './removal-consents.ts';
 
@@ -17,7 +17,7 @@ export function checkCodes(): readonly string[] {
 }
 
 /** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
-export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents = { allowed: [] }): void {
+export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents): void {
   // A node that leaves is not in the file.
   const allowed = given.filter((consent) => !isOfMembership(consent) && consent.code !== UNSTARTED_MEMBER);
   const codes = checkCodes();

@@ -1,4 +1,4 @@
-import type { Consent } from '../deploy/preflight.ts';
+import type { Consent } from './consents.ts';
 
 /** The value of `--allow` for a consent. */
 export function wordsOfConsent({ code, node }: Consent): string {

@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { UnstartedMember } from '../../planners/unstarted-members.ts';
-import type { Consents } from '../deploy/preflight.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 /** As in `--allow unstarted-member=10.0.0.14`. The member has no name, so its address stands for it. */
 export const UNSTARTED_MEMBER = 'unstarted-member';
@@ -14,8 +14,9 @@ export const memberFlags = (members: readonly UnstartedMember[]): readonly strin
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
 export function checkMemberConsents(
   members: readonly UnstartedMember[],
-  { consents, onProgress }: { readonly consents?: Consents; readonly onProgress: (line: string) => void },
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
 ): void {
+  const consents = purpose.kind === 'run' ? purpose.consents : undefined;
   const missing = members.filter(({ isForeign, address }) => isForeign && consents?.allowed.some(({ code, node }) => code === UNSTARTED_MEMBER && node === address) !== true);
   if (consents === undefined) for (const member of missing) onProgress(`${wordsOf(member)}; apply needs ${flagOf(member)}`);
   else if (missing.length > 0)

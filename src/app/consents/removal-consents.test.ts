@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Removal } from '../../planners/changes/departures.ts';
-import type { Consent } from '../deploy/preflight.ts';
+import type { Consent } from './consents.ts';
 import { checkRemovalConsents } from './removal-consents.ts';
 
 const removal = (node: string, consent: Removal['consent']) => ({ node, consent, role: 'worker', what: 'leaves the cluster' }) as Removal;
@@ -14,7 +14,7 @@ it.each<readonly [given: Consent, more: readonly string[]]>([
   [{ code: 'swap-on', node: 'w-1' }, []],
 ])('says why a flag does not replace the missing one: %j', (given, more) => {
   const consents = { allowed: [{ code: 'remove', node: 'w-2' }, given] };
-  expect(() => checkRemovalConsents(REMOVALS, { consents, onProgress: () => undefined })).toThrow(
+  expect(() => checkRemovalConsents(REMOVALS, { purpose: { kind: 'run', consents }, onProgress: () => undefined })).toThrow(
     expect.objectContaining({ code: 'refused', details: [expect.stringMatching(/^w-1: worker/), ...more] }),
   );
 });

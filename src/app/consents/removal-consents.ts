@@ -1,7 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { DepartureConsent, Removal } from '../../planners/changes/departures.ts';
-import type { Consent, Consents } from '../deploy/preflight.ts';
+import type { Consent, Consents } from './consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 /** Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them. `--dead NODE` needs no `--allow`. */
 export const MEMBERSHIP_CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];
@@ -29,7 +30,8 @@ function whyUnused(given: Consent, removals: readonly Removal[]): string | undef
 }
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
-export function checkRemovalConsents(removals: readonly Removal[], { consents, onProgress }: { readonly consents?: Consents; readonly onProgress: (line: string) => void }): void {
+export function checkRemovalConsents(removals: readonly Removal[], { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void }): void {
+  const consents = purpose.kind === 'run' ? purpose.consents : undefined;
   const isAllowed = (removal: Removal) => removal.consent === 'dead' || consents?.allowed.some(({ code, node }) => code === removal.consent && node === removal.node) === true;
   const missing = removals.filter((removal) => !isAllowed(removal));
   for (const removal of removals)

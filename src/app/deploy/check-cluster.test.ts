@@ -6,7 +6,7 @@ import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { preflightText } from '../../facts/testing/recorded-preflight.ts';
 import { laneId } from '../../plan/plan.ts';
 import { checkCluster } from './check-cluster.ts';
-import type { Consent } from './preflight.ts';
+import type { Consent } from '../consents/consents.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 

@@ -14,8 +14,10 @@ import { checkConsents } from '../consents/check-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import { doubtLines, refuseDisputed } from '../refusals/refuse-disputed.ts';
-import type { Consents, PreflightContext } from './preflight.ts';
+import type { PreflightContext } from './preflight.ts';
+import type { Consents } from '../consents/consents.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight } from './preflight.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 export interface Checked {
   readonly report: ReportJson;
@@ -25,7 +27,7 @@ export interface Checked {
   readonly next: string | undefined;
 }
 
-export interface CheckContext extends PreflightContext {
+export interface CheckContext extends Omit<PreflightContext, 'purpose'> {
   readonly consents: Consents;
   /** Source of the deployment. A bundle decides from where nodes get packages. */
   readonly source?: SourceWish | undefined;
@@ -47,11 +49,12 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   const packages = source?.packages ?? fromMirror;
   const snapshot = await observeSettled([...preflightProbes, ...manualFlagProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
     ...context,
+    purpose: PREVIEW,
     controlPlanes: controlPlaneLanes(loaded.cluster.nodes),
   });
   refuseDisputed(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
-  const judged = await judgePreflight(loaded, snapshot, { ...context, packages, architectures: source?.architectures });
+  const judged = await judgePreflight(loaded, snapshot, { ...context, purpose: PREVIEW, packages, architectures: source?.architectures }, context.consents.allowed);
   const { report, errors, warnings } = judged;
   if (errors.length + warnings.length > 0) return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
   // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.

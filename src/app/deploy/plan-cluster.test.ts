@@ -12,9 +12,10 @@ import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { planCluster } from './plan-cluster.ts';
-import type { Consent } from './preflight.ts';
+import type { Consent } from '../consents/consents.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: digestOfCluster(demoCluster), warnings: [] };
@@ -62,7 +63,13 @@ async function planOn(world: Readonly<Record<string, keyof typeof answers>>, mis
   };
   const lines: string[] = [];
   const onProgress = (line: string): void => void lines.push(line);
-  const context = { fleet: new Map(machines), signal: new AbortController().signal, onProgress, artifacts, ...(allowed !== undefined && { consents: { allowed } }) };
+  const context = {
+    fleet: new Map(machines),
+    signal: new AbortController().signal,
+    onProgress,
+    artifacts,
+    purpose: allowed === undefined ? PREVIEW : ({ kind: 'run', consents: { allowed } } as const),
+  };
   const result = await planCluster(loaded, context).catch((error: unknown) => error);
   return { log, lines, result };
 }
@@ -120,6 +127,9 @@ it('refuses machines that are to fetch what is published nowhere, before it look
     throw new Error('it was looked at');
   });
   const fleet = new Map(cluster.nodes.map(({ name }) => [laneId(name), unasked]));
-  const planning = planCluster({ ...loaded, cluster }, { fleet, signal: new AbortController().signal, onProgress: () => undefined, artifacts: sourceAtHand(release, made) });
+  const planning = planCluster(
+    { ...loaded, cluster },
+    { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, artifacts: sourceAtHand(release, made) },
+  );
   await expect(planning).rejects.toMatchObject({ code: 'refused', exitCode: 5, hint: expect.stringContaining('--source upstream') as string });
 });

@@ -10,8 +10,9 @@ import { livingSnapshot } from '../../planners/testing/living.ts';
 import { withVersion } from '../../planners/testing/with-version.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import type { PlannedCluster } from './plan-cluster.ts';
+import type { PlannedCluster } from './plan-context.ts';
 import { planStage } from './plan-stage.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 const [FROM, BETWEEN, TO] = ['1.35.12', '1.36.3', '1.37.2'] as const;
 const old = livingSnapshot(clusterOf({ ...plainEntry, version: FROM }));
@@ -34,7 +35,7 @@ interface World {
 async function stageOf(file: LoadedCluster, { seen = old, missing = 0, steps = 1, plan, isShown = false }: World = {}) {
   const log: string[] = [];
   const planned = await planStage(file, seen, {
-    isForRun: !isShown,
+    purpose: isShown ? PREVIEW : { kind: 'run', consents: { allowed: [] } },
     onProgress: () => undefined,
     between: {
       choose: async (minor) => ({ version: minor === '1.36' ? BETWEEN : '', why: 'a test' }),

@@ -2,14 +2,14 @@ import { minorOf } from '../../catalogue/catalogue.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import { minorsOnTheWay } from '../../model/kubernetes-version.ts';
-import { plansEtcdBridge, plannedParts } from '../../planners/plan-deploy.ts';
 import { nextStage } from '../../planners/upgrade/next-stage.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
-import { gettingWords, neededArtifacts } from '../artifacts/needed-artifacts.ts';
+import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { loadedAt } from '../files/loaded-at.ts';
 import type { ChosenRelease } from '../releases/release-between.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 /** Where an upgrade over several minor versions gets the releases between. */
 export interface Between {
@@ -18,18 +18,20 @@ export interface Between {
   readonly sourceOf: (version: string) => Promise<ArtifactSource>;
 }
 
+export interface Sources {
+  /** The source for the version in the file. */
+  readonly last: ArtifactSource;
+  readonly between: Between;
+}
+
 /** What this module reads of a plan. */
 interface AnyPlanned {
   readonly plan: { readonly steps: readonly unknown[] };
   readonly json: PlanJson;
 }
 
-interface StageContext<P extends AnyPlanned> {
-  readonly between: Between | undefined;
-  /** The source for the version in the file. */
-  readonly last: ArtifactSource;
-  /** Whether the plan will run. */
-  readonly isForRun: boolean;
+interface StageContext<P extends AnyPlanned> extends Sources {
+  readonly purpose: Purpose;
   readonly until?: string | undefined;
   readonly onProgress: (line: string) => void;
   /** Plans for exactly the version in a cluster file. A trial prints and asks nothing, and throws only errors. */
@@ -38,9 +40,9 @@ interface StageContext<P extends AnyPlanned> {
 
 /** Plans for a version on the way to the one in the file. Undefined if one plan reaches that version, or if there is no way. */
 export async function planStage<P extends AnyPlanned>(loaded: LoadedCluster, seen: Snapshot, context: StageContext<P>): Promise<P | undefined> {
-  const { between, last, isForRun, until, onProgress, plan } = context;
+  const { between, last, purpose, until, onProgress, plan } = context;
   const stage = nextStage(loaded.cluster, seen);
-  if (stage === undefined || between === undefined) return undefined;
+  if (stage === undefined) return undefined;
   const { begun, from, minor, isOfWorkers } = stage;
   const chosen = begun === undefined ? await between.choose(minor) : { version: begun, why: 'the upgrade to it has begun' };
   if (chosen === undefined || minorOf(chosen.version) === undefined) return undefined;
@@ -49,7 +51,7 @@ export async function planStage<P extends AnyPlanned>(loaded: LoadedCluster, see
   const source = await between.sourceOf(chosen.version);
   const way = loadedAt(loaded, source.release);
   // If the last version cannot be had, nothing changes. Otherwise the cluster would stay halfway.
-  if (isForRun) await obtainLast(loaded, seen, { last, onProgress, tryPlan: () => plan(way, source, true) });
+  if (purpose.kind === 'run') await obtainLast(loaded, seen, { last, onProgress, tryPlan: () => plan(way, source, true) });
   const planned = await plan(way, source, false);
   // Workers that cannot be upgraded now must not keep the others from the next version.
   if (isOfWorkers && planned.plan.steps.length === 0 && until === undefined) return undefined;
@@ -62,12 +64,7 @@ interface Obtaining extends Pick<StageContext<AnyPlanned>, 'last' | 'onProgress'
 }
 
 async function obtainLast({ cluster }: LoadedCluster, snapshot: Snapshot, { last, onProgress, tryPlan }: Obtaining): Promise<void> {
-  const needed = neededArtifacts(last, {
-    parts: plannedParts({ cluster, snapshot }),
-    etcdBridge: plansEtcdBridge({ cluster, snapshot, release: last.release }),
-    uploads: cluster.wide.backup?.upload !== undefined,
-  });
-  const wanted = wantedBy({ cluster, snapshot }, needed, last);
+  const wanted = wantedBy({ cluster, snapshot }, artifactsForPlan(last, { cluster, snapshot, release: last.release }), last);
   const missing = await last.countMissing(wanted);
   if (missing > 0) {
     await tryPlan();

@@ -10,10 +10,11 @@ import { readyHost } from '../../rules/testing/preflight-bare.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { checkConsents } from '../consents/check-consents.ts';
-import type { Consent, Consents } from './preflight.ts';
+import type { Consent, Consents } from '../consents/consents.ts';
 import { preflight } from './preflight.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
 const nodes = expectedOf(demoCluster).nodes;
@@ -36,7 +37,12 @@ async function judge(changes: Readonly<Record<string, Change>>, consents?: Conse
       return [laneId(name), readingHost(name, answer)] as const;
     }),
   );
-  const context = { fleet, signal: new AbortController().signal, onProgress: (line: string) => lines.push(line), ...(consents !== undefined && { consents }) };
+  const context = {
+    fleet,
+    signal: new AbortController().signal,
+    onProgress: (line: string) => lines.push(line),
+    purpose: consents === undefined ? PREVIEW : ({ kind: 'run', consents } as const),
+  };
   const thrown: unknown = await preflight(loaded, { hosts, cluster: unknown('none') }, context).then(
     () => undefined,
     (error: unknown) => error,

@@ -24,26 +24,14 @@ import { manualFlags } from '../../planners/upgrade/manual-flags.ts';
 import { lookAtUpgrade } from '../look/look-at-upgrade.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { tryNetwork } from '../look/try-network.ts';
-
-/** One value of `--allow`: a code, for one node or for all. */
-export interface Consent {
-  readonly code: string;
-  readonly node?: string;
-}
-
-/** The user's answers to warnings. */
-export interface Consents {
-  readonly allowed: readonly Consent[];
-  /** Asks the user whether to continue despite the warnings in this report. Undefined if no one can answer. */
-  readonly ask?: (report: ReportJson) => Promise<boolean>;
-}
+import type { Consent } from '../consents/consents.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 export interface PreflightContext {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
-  /** Only for a plan that will run. If a plan is only shown, warnings are reported and do not stop it. */
-  readonly consents?: Consents;
+  readonly purpose: Purpose;
   /** Where nodes get missing packages. Default: their mirror. */
   readonly packages?: PackagesWay;
   /** The source has artifacts for these. Default: all. */
@@ -61,8 +49,8 @@ export interface Judged {
 }
 
 /** Judges the machines as they were seen. If some of them are not nodes yet, tests the network between all of them first. Changes nothing. */
-export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<Judged> {
-  const { fleet, signal, onProgress, consents, packages = fromMirror } = context;
+export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot: Snapshot, context: PreflightContext, allowed: readonly Consent[]): Promise<Judged> {
+  const { fleet, signal, onProgress, packages = fromMirror } = context;
   const { nodes } = expectedOf(cluster);
   const input: PreflightInput = {
     wide: cluster.wide,
@@ -86,7 +74,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   // Nobody has asked the others.
   const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
   const errors = findings.filter(({ severity }) => severity === 'error');
-  const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, consents?.allowed ?? []));
+  const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, allowed));
   return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined };
 }
 
@@ -113,9 +101,10 @@ function isAllowed({ code, node }: FindingJson, allowed: readonly Consent[]): bo
  * machines are the only problem, else `refused`. If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
  */
 export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<readonly string[]> {
-  const judged = await judgePreflight(loaded, snapshot, context);
+  const { purpose, onProgress } = context;
+  const consents = purpose.kind === 'run' ? purpose.consents : undefined;
+  const judged = await judgePreflight(loaded, snapshot, context, consents?.allowed ?? []);
   const { report, errors, warnings } = judged;
-  const { consents, onProgress } = context;
   if (errors.length > 0) throw refusal(judged);
   if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
   for (const line of passedWords(judged)) onProgress(line);

@@ -5,7 +5,7 @@ import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
-import { runnableFor } from '../deploy/plan-cluster.ts';
+import { runnableFor } from '../plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';

@@ -6,7 +6,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
-import { runnableFor } from '../deploy/plan-cluster.ts';
+import { runnableFor } from '../plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';

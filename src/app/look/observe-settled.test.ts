@@ -6,6 +6,7 @@ import type { Host, HostRunEvent } from '../../hosts/host.ts';
 import { laneId } from '../../plan/plan.ts';
 import { observeSettled } from './observe-settled.ts';
 import { readingHost } from '../testing/reading-host.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 const NOW = 1000;
 const dead = `${userInfo().username}@${hostname()} pid ${spawnSync('true').pid}`;
@@ -21,7 +22,7 @@ interface Machine {
   readonly works: boolean | 'forever';
 }
 
-async function settle(machine: Machine, collect: boolean, takeOver?: string) {
+async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
   let { works, lock } = machine;
   const taken: (readonly [token: number, over: string | undefined])[] = [];
   const followed: string[] = [];
@@ -46,8 +47,7 @@ async function settle(machine: Machine, collect: boolean, takeOver?: string) {
     controlPlanes: [],
     signal: new AbortController().signal,
     onProgress: (line) => lines.push(line),
-    collect,
-    takeOver,
+    purpose: isRun ? { kind: 'run', consents: { allowed: [] }, takeOver } : PREVIEW,
   });
   return { followed, taken, lines, snapshot: await snapshot.catch((error: unknown) => error) };
 }
@@ -57,8 +57,8 @@ const LIVE = NOW + 20;
 const locked = { code: 'locked', exitCode: 8, message: 'w-1 is locked by ann@laptop pid 4', details: [expect.stringContaining('run r9')] };
 
 describe('a run that lives', () => {
-  it.each([true, false])('is not waited for while its script works, when collecting: %s', async (collect) => {
-    const { snapshot, followed } = await settle({ lock: lockOf('ann@laptop pid 4', LIVE), works: true }, collect);
+  it.each([true, false])('is not waited for while its script works, for a run: %s', async (isRun) => {
+    const { snapshot, followed } = await settle({ lock: lockOf('ann@laptop pid 4', LIVE), works: true }, isRun);
     expect(snapshot).toMatchObject(locked);
     expect(followed).toEqual([]);
   });

@@ -11,6 +11,7 @@ import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
 import { takeOverLocks } from '../locks/take-over.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 /** Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones. */
 const MOST_LOOKS = 5;
@@ -19,10 +20,7 @@ export interface SettleContext {
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
-  /** Whether to wait for running scripts of an earlier run, then look again. Otherwise they cause `locked`. */
-  readonly collect?: boolean;
-  /** ID of a run that the user wants to end. Its locks are taken over as soon as they are seen, even if the run is alive. */
-  readonly takeOver?: string | undefined;
+  readonly purpose: Purpose;
 }
 
 /** A look that may ask `controlPlanes` about the cluster. */
@@ -31,20 +29,23 @@ export interface SettledLook extends SettleContext {
 }
 
 /**
- * Looks at every machine until no running script can change what was seen. Throws `locked` at once if another run is active. Without `collect`, running scripts
+ * Looks at every machine until no running script can change what was seen. Throws `locked` at once if another run is active. For a preview, running scripts
  * of an earlier run also cause `locked`.
  */
 export async function observeSettled(probes: readonly ProbeRequest[], context: SettledLook, looksLeft = MOST_LOOKS): Promise<Snapshot> {
-  const { fleet, controlPlanes, signal, onProgress } = context;
-  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: context.collect === true ? undefined : HEAD_START_MS });
+  const { fleet, controlPlanes, signal, onProgress, purpose } = context;
+  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: purpose.kind === 'preview' ? HEAD_START_MS : undefined });
   const running = runningScripts(snapshot);
   // A plan that is only shown may be made during another run while none of its scripts is running. A plan that will run would be stale.
-  const isConcerned = (lane: LaneId): boolean => context.collect === true || running.some((script) => script.lane === lane);
+  const isConcerned = (lane: LaneId): boolean => !isPreview || running.some((script) => script.lane === lane);
   const [held] = heldByLiveRuns(snapshot).filter(([lane]) => isConcerned(lane));
-  if (held !== undefined && context.takeOver !== undefined) return observeSettled(probes, await overtake(context, snapshot), looksLeft);
-  if (held !== undefined) throw lockedBy(held[0], held[1], { takes: context.collect === true });
+  if (held !== undefined && purpose.kind === 'run' && purpose.takeOver !== undefined) {
+    await overtake(purpose.takeOver, snapshot, context);
+    return observeSettled(probes, { ...context, purpose: { ...purpose, takeOver: undefined } }, looksLeft);
+  }
+  if (held !== undefined) throw lockedBy(held[0], held[1], { takes: !isPreview });
   if (running.length === 0) return snapshot;
-  if (context.collect !== true) {
+  if (isPreview) {
     throw new AppError('locked', 'scripts of an earlier run are still running on the machines', {
       details: running.map(({ lane, run }) => `${lane}: ${run.stepId}`),
       hint: 'wait, or run kubewright apply, which waits for them and continues',
@@ -70,12 +71,11 @@ export function heldByLiveRuns(snapshot: Snapshot): readonly (readonly [LaneId, 
   return knownHosts(snapshot).flatMap(([lane, { lock }]) => (lock !== undefined && lock.isHeld && !isOursAndDead(lock.owner) ? [[lane, lock] as const] : []));
 }
 
-/** Takes the locks of the run in `takeOver`. The next look takes none. Throws `locked` if another run holds a machine. */
-async function overtake({ takeOver, ...context }: SettledLook, snapshot: Snapshot): Promise<SettledLook> {
+/** Takes the locks of the run with this ID. Throws `locked` if another run holds a machine. */
+async function overtake(takeOver: string, snapshot: Snapshot, context: SettleContext): Promise<void> {
   const held = heldByLiveRuns(snapshot);
   const other = held.find(([, { runId }]) => runId !== takeOver);
   if (other !== undefined) throw lockedBy(other[0], other[1], { takes: true });
   for (const [lane, { owner, runId }] of held) context.onProgress(`${lane}: taking over the lock of run ${runId} by ${owner}`);
   await takeOverLocks(held, context.fleet, context.signal);
-  return context;
 }

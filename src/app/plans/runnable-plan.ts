@@ -6,6 +6,9 @@ import type { RefusedStep } from '../../planners/draft-board.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import type { DeployPlan } from '../../planners/step-types.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import type { Cluster } from '../../model/cluster.ts';
 
 /** A plan with everything that is needed to run it. It was made for a cluster file or for the findings of an audit. */
 export interface RunnablePlan {
@@ -28,4 +31,10 @@ export interface RunnablePlan {
   readonly fleet?: Fleet;
   /** Values of slots that no step provides: the user's own secrets. */
   readonly given?: ReadonlyMap<SlotId, Uint8Array>;
+}
+
+/** The parts of a runnable plan that come from the cluster file. */
+export function runnableFor(cluster: Cluster, { hosts }: Snapshot): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected'> {
+  const { trusted } = compareAuthorities(hosts, controlPlaneLanes(cluster.nodes));
+  return { journalName: cluster.wide.name, controlPlanes: trusted, expected: expectedOf(cluster) };
 }

@@ -13,7 +13,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
-import { runnableFor } from '../deploy/plan-cluster.ts';
+import { runnableFor } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
@@ -61,10 +61,10 @@ export async function wholeClusterPlan(
   { cluster }: LoadedCluster,
   { snapshot, asked }: WholeCluster,
   plan: DeployPlan,
-  { fleet, collect, signal }: SettleContext,
+  { fleet, purpose, signal }: SettleContext,
 ): Promise<RunnablePlan> {
   checkWellFormed(plan);
-  if (asked !== undefined && collect === true) await refuseRejectedPods(plan, asked, signal);
+  if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   return {
     ...runnableFor(cluster, snapshot),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.

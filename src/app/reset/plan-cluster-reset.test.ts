@@ -9,6 +9,7 @@ import { planClusterReset } from './plan-cluster-reset.ts';
 import type { PlannedReset } from './plan-cluster-reset.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
+import { PREVIEW } from '../flow/purpose.ts';
 
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
 
@@ -41,7 +42,7 @@ const worlds: Readonly<Record<string, (name: string) => string>> = {
 
 async function planOn(world: Readonly<Record<string, keyof typeof worlds>>, allowed: readonly { code: string; node?: string }[] = []): Promise<PlannedReset | AppError> {
   const fleet = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, () => worlds[world[name] ?? 'deployed']!(name))] as const));
-  return planClusterReset(loaded, { fleet, signal: new AbortController().signal, onProgress: () => undefined, allowed }).catch((error: unknown) => {
+  return planClusterReset(loaded, { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed }).catch((error: unknown) => {
     if (error instanceof AppError) return error;
     throw error;
   });
@@ -83,7 +84,7 @@ describe('a plan that takes a cluster from its machines', () => {
   ])('takes no consent but its own, and asks no machine before it says so: %j', async (consent, message) => {
     const asked: string[] = [];
     const nobody = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, () => String(asked.push(name)))] as const));
-    const planning = planClusterReset(loaded, { fleet: nobody, signal: new AbortController().signal, onProgress: () => undefined, allowed: [consent] });
+    const planning = planClusterReset(loaded, { fleet: nobody, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [consent] });
     await expect(planning).rejects.toMatchObject({ code: 'usage', message });
     expect(asked).toEqual([]);
   });

@@ -11,7 +11,7 @@ import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { unfit } from '../backup/read-backup.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import type { PlanContext, PlannedCluster } from '../deploy/plan-cluster.ts';
+import type { PlanContext, PlannedCluster } from '../deploy/plan-context.ts';
 import { planCluster } from '../deploy/plan-cluster.ts';
 import { fitToFile } from './fit-to-file.ts';
 import type { RunningCluster } from './judge-machines.ts';
@@ -57,10 +57,10 @@ export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, c
 }
 
 /** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */
-function expectNamed({ cluster }: LoadedCluster, { nodes, outside }: RunningCluster, { mayReplace, consents, onProgress }: RestoreContext): void {
+function expectNamed({ cluster }: LoadedCluster, { nodes, outside }: RunningCluster, { mayReplace, purpose, onProgress }: RestoreContext): void {
   const { name } = cluster.wide;
   const flag = `--allow replace=${name}`;
-  if (consents !== undefined && !mayReplace)
+  if (purpose.kind === 'run' && !mayReplace)
     throw new AppError(
       'refused',
       `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it; nothing was changed`,

@@ -4,6 +4,7 @@ import type { RunEvent } from '../../engine/events.ts';
 import { hasFinished, suspectsIn } from '../../engine/journal.ts';
 import type { JournalFile } from './journal-file.ts';
 import { listJournals, openJournal, readJournal } from './journal-file.ts';
+import type { Purpose } from '../flow/purpose.ts';
 
 /** The journal of a run. If it cannot be written, the run continues without it, because nothing depends on it. */
 export interface RunJournal {
@@ -65,6 +66,12 @@ export function lastRun(directory: string): LastRun | undefined {
   if (first === undefined) return undefined;
   const command = first.type === 'run.started' ? first.command : undefined;
   return { startedAt: first.time, command, finished: last?.type === 'run.finished' ? last : undefined, unfinished: suspectsIn(events).map(({ step }) => step), path };
+}
+
+/** Before a run, reports what the last run from this workstation left. Its current state is observed later. */
+export function sayWhatIsLeft(journalName: string, { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void }): void {
+  const left = purpose.kind === 'run' ? leftByLastRun(journalDirectory(journalName)) : undefined;
+  if (left !== undefined) onProgress(left);
 }
 
 /** One line about what the last run left unfinished, from its journal. Undefined if it finished everything or there is no journal. */

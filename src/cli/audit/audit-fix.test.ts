@@ -33,8 +33,8 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
     },
     explainRule: () => undefined,
     ruleCodes: () => [finding.code],
-    planClusterRepair: async ({ only, collect }: RepairRequest) => {
-      log.push(['plan', only, collect]);
+    planClusterRepair: async ({ only, purpose }: RepairRequest) => {
+      log.push(['plan', only, purpose.kind === 'run']);
       return planned;
     },
     openAuditHosts: () => ({ reach: { given: [], more: () => [] }, [Symbol.asyncDispose]: async () => void log.push('closed') }),

@@ -5,27 +5,25 @@ import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderByHand } from '../../render/by-hand.ts';
-import { renderClosing } from '../../render/closing.ts';
 import { renderReport } from '../../render/findings.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { visibleJson } from '../../util/hidden-characters.ts';
-import { carryOut, isAgreed, isTakeOverAgreed, leaveAll } from '../run/carry-out.ts';
+import { carryOut, previewFirst } from '../run/carry-out.ts';
 import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
 import { exitCodeOfFindings } from '../failures/exit-code.ts';
 import type { Words } from '../terminal.ts';
-import { answer, say, show } from '../terminal.ts';
-import { sayRefused } from '../deploy/with-plan.ts';
+import { say, show } from '../terminal.ts';
+import type { RunFlags } from '../run/invocation.ts';
+import { invocationOf } from '../run/invocation.ts';
 
-export interface FixFlags {
+export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
   readonly only?: readonly string[];
-  readonly dryRun?: boolean;
-  readonly yes?: boolean;
-  readonly takeOver?: string;
 }
 
+const COMMAND = 'audit --fix';
 const GOAL = 'kubewright can repair none of the findings that are left';
 
 /**
@@ -33,35 +31,31 @@ const GOAL = 'kubewright can repair none of the findings that are left';
  * the run stops early.
  */
 export async function auditFix(context: CliContext, { reach }: OpenAudit, { again, ...flags }: FixFlags & { readonly again: string }): Promise<void> {
-  const startedMs = Date.now();
   const { terminal, interruption, verbs } = context;
   const { planClusterRepair, auditCluster, ruleCodes } = await verbs.audit();
   const only = flags.only ?? [];
-  const question = { command: 'audit --fix', hint: `look at ${again} --dry-run, then run it with --yes` };
   const strange = only.find((code) => !ruleCodes().includes(code));
   if (strange !== undefined) throw new AppError('usage', `the audit has no rule ${JSON.stringify(strange)}`, { hint: 'use one of these', details: [...ruleCodes()] });
-  if (!(await isTakeOverAgreed(context, { ...flags, onlyLooks: flags.dryRun === true ? '--dry-run' : undefined }))) return leaveAll(context);
-  const request = { reach, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };
-  const planned = await planClusterRepair({ ...request, only, collect: flags.dryRun !== true, takeOver: flags.takeOver });
-  if (terminal.format === 'json') for (const { code, steps } of planned.byHand) say(terminal, `manual steps: ${code}: ${steps.join('; ')}`);
-  if (flags.dryRun === true) return showOnly(context, planned);
-  if (terminal.format === 'text') show(terminal, planned.json, wordsOf(planned));
-  sayRefused(terminal, planned.refused);
-  if (planned.json.steps.length > 0 && flags.yes !== true && !(await isAgreed(context, question))) return leaveAll(context, flags.takeOver);
-  const outcome = await carryOut(context, { planned, fleet: planned.fleet, command: 'audit --fix', again });
-  if (terminal.format === 'text') show(terminal, { ...outcome, again, goal: GOAL, next: [], elapsedMs: Date.now() - startedMs }, renderClosing);
-  if (outcome.exitCode !== exitCodes.ok) return exitWith(context, outcome.exitCode);
-  const left = await auditCluster({ ...request, only });
+  const invocation = await invocationOf(context, flags);
+  if (invocation === undefined) return;
+  const request = { reach, only, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };
+  const outcome = await carryOut<PlannedRepair>(context, invocation, {
+    // The audit finds the machines, and the plan names them.
+    fleet: new Map(),
+    operation: { command: COMMAND, plan: () => planClusterRepair({ ...request, purpose: invocation.purpose }) },
+    wording: {
+      again,
+      preview: wordsOf,
+      proposal: wordsOf,
+      notes: ({ byHand }) => (terminal.format === 'json' ? byHand.map(({ code, steps }) => `manual steps: ${code}: ${steps.join('; ')}`) : []),
+      unasked: () => ({ command: COMMAND, hint: previewFirst(again) }),
+      closing: () => ({ goal: GOAL, next: [] }),
+    },
+  });
+  if (outcome?.exitCode !== exitCodes.ok) return;
+  const left = await auditCluster(request);
   tellLeft(context, left);
   exitWith(context, exitCodeOfFindings(left, flags.failOn));
-}
-
-/** Shows only the plan, like `plan`. */
-function showOnly(context: CliContext, planned: PlannedRepair): void {
-  const { terminal } = context;
-  answer(terminal, planned.json, wordsOf(planned));
-  sayRefused(terminal, planned.refused);
-  if (planned.refused.length > 0) exitWith(context, exitCodes.unreachable);
 }
 
 /** The findings, the manual steps and the plan. */

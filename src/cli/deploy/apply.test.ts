@@ -99,7 +99,11 @@ it.each([
   ['without a change', { steps: [] }, []],
   ['that is told not to be checked', {}, ['--no-verify']],
   ['that failed', { carryOut: async () => ({ result: 'failed', exitCode: 6 }) as const }, []],
-  ['that joins nodes to a cluster whose network plugin a person installs', { plugin: 'none', steps: [{ ...twoSteps[0]!, id: 'cp-1/init' }] }, []],
+  [
+    'that joins nodes to a cluster whose network plugin a person installs',
+    { plugin: 'none', steps: [{ ...twoSteps[0]!, actions: [{ kind: 'kubeadm-init', role: 'goal', title: 'kubeadm init' }] }] },
+    [],
+  ],
 ] as const)('does not check the cluster after a run %s', async (_what, world, words) => {
   const { verbs, calls } = plannedWorld(world);
   await runOnBench(['apply', '--yes', ...words], { verbs });

@@ -1,7 +1,6 @@
 import type { AddedNode, FileEdit } from '../../app/files/file-edit.ts';
 import type { ApplyFlags } from './apply.ts';
 import { applyEdited } from './apply.ts';
-import { isTakeOverAgreed, leaveAll } from '../run/carry-out.ts';
 import type { CliContext } from '../context.ts';
 import type { Placed } from '../flags/parse-placed.ts';
 import { say } from '../terminal.ts';
@@ -20,41 +19,29 @@ export interface AddFlags extends NodeFlags {
 }
 
 export async function add(this: CliContext, { role, pool, label, taint, ...flags }: AddFlags, ...nodes: readonly Placed[]): Promise<void> {
-  if (!(await isTakeOverAgreed(this, flags))) return leaveAll(this);
   const settings: Omit<AddedNode, keyof Placed> = {
     ...(pool !== undefined && { pool }),
     ...(role !== undefined ? { role } : pool === undefined && { role: 'worker' as const }),
     ...(label !== undefined && { labels: Object.fromEntries(label.map(splitLabel)) }),
     ...(taint !== undefined && { taints: taint }),
   };
-  await applyEdited(
-    this,
-    flags,
-    nodes.map((node) => ({ edit: 'add', node: { ...node, ...settings } })),
-    new Set(nodes.map(({ name }) => name)),
-  );
+  await applyEdited(this, flags, { edits: nodes.map((node) => ({ edit: 'add', node: { ...node, ...settings } })), changed: new Set(nodes.map(({ name }) => name)) });
 }
 
 /** `node remove`. Naming a node here permits its removal. */
 export async function remove(this: CliContext, { allow = [], dead, ...flags }: RemoveFlags, ...names: readonly string[]): Promise<void> {
-  if (!(await isTakeOverAgreed(this, flags))) return leaveAll(this);
   const consents = names.map((node) => ({ code: 'remove', node }));
   await applyEdited(
     this,
     { ...flags, allow: [...allow, ...consents], ...(dead === true && { dead: names }) },
-    [...new Set(names)].map((name) => ({ edit: 'remove', name })),
+    { edits: [...new Set(names)].map((name) => ({ edit: 'remove', name })) },
   );
 }
 
 /** `node move`. Naming a node here permits it to leave and join again. */
 export async function move(this: CliContext, { allow = [], ...flags }: NodeFlags, ...nodes: readonly Placed[]): Promise<void> {
-  if (!(await isTakeOverAgreed(this, flags))) return leaveAll(this);
   const consents = nodes.map(({ name }) => ({ code: 'rejoin', node: name }));
-  await applyEdited(
-    this,
-    { ...flags, allow: [...allow, ...consents] },
-    nodes.map(({ name, address }) => ({ edit: 'set', name, field: 'address', value: address })),
-  );
+  await applyEdited(this, { ...flags, allow: [...allow, ...consents] }, { edits: nodes.map(({ name, address }) => ({ edit: 'set', name, field: 'address', value: address })) });
 }
 
 export interface ReplaceFlags extends RemoveFlags {
@@ -63,12 +50,11 @@ export interface ReplaceFlags extends RemoveFlags {
 
 /** `node replace`. Naming a node here permits the removal of its old machine. */
 export async function replace(this: CliContext, { allow = [], dead, with: successor, ...flags }: ReplaceFlags, name: string): Promise<void> {
-  if (!(await isTakeOverAgreed(this, flags))) return leaveAll(this);
   const consents = ['remove', 'rejoin', 'reinstalled'].map((code) => ({ code, node: name }));
   if (successor === undefined) say(this.terminal, `without --with, kubewright replaces ${name} only if its machine was reinstalled`);
   const isRenamed = successor !== undefined && successor.name !== name;
   if (dead === true && !isRenamed) say(this.terminal, `--dead has no effect if the name stays: kubewright asks the cluster whether the old machine of ${name} is dead`);
-  await applyEdited(this, { ...flags, allow: [...allow, ...consents], ...(dead === true && isRenamed && { dead: [name] }) }, successionOf(name, successor));
+  await applyEdited(this, { ...flags, allow: [...allow, ...consents], ...(dead === true && isRenamed && { dead: [name] }) }, { edits: successionOf(name, successor) });
 }
 
 /** Replaces the old machine in the file with the new one. All settings of the node stay, except an `ssh.host` that leads to the old machine. */

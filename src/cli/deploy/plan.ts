@@ -1,28 +1,29 @@
-import type { PlannedCluster } from '../../app/deploy/plan-cluster.ts';
+import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
-import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
-import type { CommonFlags, DeadFlag, FileFlag, SourceFlag, UntilFlag } from '../flags/flags.ts';
-import { sourceWords } from '../flags/parse-source.ts';
-import { untilWords } from '../flags/flags.ts';
-import { ownValuesOf, sayRefused, summaryViewOf, withPlan } from './with-plan.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
+import type { CommonFlags } from '../flags/flags.ts';
+import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Words } from '../terminal.ts';
 import { answer } from '../terminal.ts';
+import { PREVIEW } from '../../app/flow/purpose.ts';
+import { sayRefused } from '../run/skipped-steps.ts';
+import type { DeployFlags } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf, withDeployment } from './with-deployment.ts';
 
-export interface PlanFlags extends CommonFlags, DeadFlag, FileFlag, SourceFlag, SudoFlags, UntilFlag {
+export interface PlanFlags extends CommonFlags, DeployFlags {
   readonly exitCode?: boolean;
   readonly details?: boolean;
 }
 
 export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
-  const { file, source, exitCode, details, dead, until, ...sudo } = flags;
-  await withPlan(this, { file, source, sudo, collect: false, dead, until }, async ({ planned }) => {
+  const { exitCode, details } = flags;
+  await withDeployment(this, flags, { purpose: PREVIEW }, async ({ operation }) => {
+    const planned = await operation.plan();
     const { json, refused, loaded } = planned;
     const inFull: Words<PlanJson> = (value, paint) => renderPlan(value, { paint, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
     const inShort: Words<PlanJson> = (value, paint) => `${renderSummary(value, { paint, ...summaryViewOf(planned) })}\n${nextLines(flags, planned).join('\n')}\n`;
@@ -34,7 +35,7 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
 }
 
 /** Commands that show the whole plan, and that run it. */
-function nextLines({ file, source, dead = [], until, ...sudo }: PlanFlags, { consentsNeeded }: PlannedCluster): readonly string[] {
-  const option = `${file === undefined ? '' : ` -f ${quote(file)}`}${source === undefined ? '' : ` --source ${quote(sourceWords(source))}`}${sudoWords(sudo)}${dead.map((node) => ` --dead ${node}`).join('')}${untilWords(until)}`;
+function nextLines({ file, source, dead, until, ...sudo }: PlanFlags, { consentsNeeded }: PlannedCluster): readonly string[] {
+  const option = `${fileWords(file)}${sourceFlagWords(source)}${sudoWords(sudo)}${deadWords(dead)}${untilWords(until)}`;
   return [`details: kubewright plan${option} --details`, `next:    kubewright apply${option}${consentsNeeded.map((flag) => ` ${flag}`).join('')}`];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { PlanContext } from '../../app/deploy/plan-cluster.ts';
-import type { PreflightContext } from '../../app/deploy/preflight.ts';
+import type { PlanContext } from '../../app/deploy/plan-context.ts';
+import type { CheckContext } from '../../app/deploy/check-cluster.ts';
 import { reportSchema } from '../../contract/report.ts';
 import type { FindingJson } from '../../contract/report.ts';
 import { judgedReportJson } from '../../contract/report.ts';
@@ -19,7 +19,7 @@ function warned() {
   const { verbs, calls } = plannedWorld();
   const planCluster: Awaited<ReturnType<Verbs['plan']>>['planCluster'] = async (loaded, context) => {
     given.push(context);
-    const { consents } = context;
+    const consents = context.purpose.kind === 'run' ? context.purpose.consents : undefined;
     if (consents !== undefined && consents.allowed.length === 0 && (await consents.ask?.(report)) !== true)
       throw new AppError('refused', 'preflight found 1 warning; nothing was changed', { hint: next, answer: report });
     return (await verbs.plan!()).planCluster(loaded, context);
@@ -61,7 +61,7 @@ describe('consent', () => {
   it('is given by name', async () => {
     const { verbs, given } = warned();
     expect(await runOnBench(['apply', '--yes', '--allow', 'swap-on=w-1,os-untried', '--allow', 'selinux-enforcing'], { verbs })).toMatchObject({ exitCode: 0 });
-    expect(given[0]?.consents?.allowed).toEqual([{ code: 'swap-on', node: 'w-1' }, { code: 'os-untried' }, { code: 'selinux-enforcing' }]);
+    expect(given[0]?.purpose).toEqual({ kind: 'run', consents: { allowed: [{ code: 'swap-on', node: 'w-1' }, { code: 'os-untried' }, { code: 'selinux-enforcing' }] } });
   });
 
   it('is asked of a person who has seen the report; --yes is none', async () => {
@@ -79,13 +79,13 @@ describe('consent', () => {
   it('is not asked by plan, which changes nothing', async () => {
     const { verbs, given } = warned();
     expect(await runOnBench(['plan'], { verbs })).toMatchObject({ exitCode: 0 });
-    expect(given[0]?.consents).toBeUndefined();
+    expect(given[0]?.purpose).toEqual({ kind: 'preview' });
   });
 });
 
 describe('apply --check', () => {
   function checked(exitCode: number) {
-    const given: PreflightContext[] = [];
+    const given: CheckContext[] = [];
     const { verbs, calls } = plannedWorld();
     const check: Verbs['check'] = async () => ({
       checkCluster: async (_loaded, context) => {
@@ -102,7 +102,7 @@ describe('apply --check', () => {
     const { exitCode, stdout, stderr } = await runOnBench(['apply', '--check', '--allow', 'swap-on=w-2', '-f', 'prod.yaml'], { verbs });
     expect({ exitCode, stderr, calls }).toEqual({ exitCode: 5, stderr: `next: ${next}\n`, calls: ['read prod.yaml', 'open', 'close'] });
     expect(stdout).toContain('could not be checked\n  w-1: product_uuid: in a container');
-    expect(given[0]?.consents?.allowed).toEqual([{ code: 'swap-on', node: 'w-2' }]);
+    expect(given[0]?.consents.allowed).toEqual([{ code: 'swap-on', node: 'w-2' }]);
   });
 
   it('gives the report as JSON', async () => {

@@ -14,8 +14,8 @@ function recovering(): { readonly verbs: Partial<Verbs>; readonly log: unknown[]
   const { verbs } = plannedWorld({ steps: twoSteps });
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} });
   const recover: Verbs['recover'] = async () => ({
-    planClusterRecovery: async (_loaded: LoadedCluster, { collect, dead }: RecoveryContext) => {
-      log.push(['plan', collect, ...dead]);
+    planClusterRecovery: async (_loaded: LoadedCluster, { purpose, dead }: RecoveryContext) => {
+      log.push(['plan', purpose.kind === 'run', ...dead]);
       return { json, refused: [], survival } as unknown as PlannedRecovery;
     },
   });

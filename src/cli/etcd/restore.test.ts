@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { OpenedBackup } from '../../app/restore/open-backup.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
+import type { Purpose } from '../../app/flow/purpose.ts';
 
 const WORDS = ['my demo.age', '--identity', 'k'];
 
@@ -22,12 +23,8 @@ async function restore(...words: readonly string[]) {
       calls.push(`check ${path} with ${identity}`);
       return backup;
     },
-    planRestore: async (
-      _loaded: unknown,
-      _backup: unknown,
-      { consents, mayReplace }: { readonly consents?: { readonly allowed: readonly object[] }; readonly mayReplace: boolean },
-    ) => {
-      calls.push(`plan with ${JSON.stringify(consents?.allowed)}${mayReplace ? ' and replace' : ''}`);
+    planRestore: async (_loaded: unknown, _backup: unknown, { purpose, mayReplace }: { readonly purpose: Purpose; readonly mayReplace: boolean }) => {
+      calls.push(`plan with ${JSON.stringify(purpose.kind === 'run' ? purpose.consents.allowed : undefined)}${mayReplace ? ' and replace' : ''}`);
       return (await world.verbs.plan!()).planCluster({} as never, {} as never);
     },
   });

@@ -1,22 +1,19 @@
 import type { OpenedBackup } from '../../app/restore/open-backup.ts';
-import type { PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { exitCodes } from '../../errors/codes.ts';
-import { renderPlan } from '../../render/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import type { ApplyFlags } from '../deploy/apply.ts';
-import { carryOutFile } from '../deploy/apply.ts';
-import { isTakeOverAgreed, leaveAll } from '../run/carry-out.ts';
+import { applyWording } from '../deploy/apply-wording.ts';
+import { withDeployment } from '../deploy/with-deployment.ts';
 import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
 import { consentWords } from '../flags/parse-consent.ts';
-import { sourceWords } from '../flags/parse-source.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
-import type { Words } from '../terminal.ts';
-import { answer, say } from '../terminal.ts';
+import { say } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import type { PlanWith } from '../deploy/with-plan.ts';
-import { ownValuesOf, sayRefused, withPlan } from '../deploy/with-plan.ts';
+import { deadWords, fileWords, sourceFlagWords } from '../flags/flags.ts';
+import { confirmingFlags, expectNamed } from '../../app/consents/named-consents.ts';
+import type { PlanWith } from '../../app/deploy/deploy-operation.ts';
+import { carryOut, previewFirst } from '../run/carry-out.ts';
+import { invocationOf, isUnattended } from '../run/invocation.ts';
 
 export interface RestoreFlags extends Omit<ApplyFlags, 'check' | 'plan' | 'until'> {
   readonly identity?: string | undefined;
@@ -25,27 +22,22 @@ export interface RestoreFlags extends Omit<ApplyFlags, 'check' | 'plan' | 'until
 
 const GOAL = 'the cluster has the contents of the backup';
 
-export async function restore(this: CliContext, { allow = [], identity, dryRun, ...flags }: RestoreFlags, path: string): Promise<void> {
-  const { verbs } = this;
-  if (!(await isTakeOverAgreed(this, { ...flags, onlyLooks: dryRun === true ? '--dry-run' : undefined }))) return leaveAll(this);
-  const { planRestore } = await verbs.restore();
+export async function restore(this: CliContext, { allow = [], identity, ...flags }: RestoreFlags, path: string): Promise<void> {
+  const invocation = await invocationOf(this, { ...flags, allow: allow.filter(({ code }) => code !== 'restore' && code !== 'replace') });
+  if (invocation === undefined) return;
+  const { planRestore } = await this.verbs.restore();
   await using backup = await open(this, path, { ...flags, identity });
   const { cluster } = backup.manifest;
-  const others = allow.filter(({ code }) => code !== 'restore' && code !== 'replace');
   const mayReplace = allow.some(({ code, node }) => code === 'replace' && node === cluster);
   const again = `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
-  const isNamed = allow.some(({ code, node }) => code === 'restore' && node === cluster);
-  if (flags.yes === true && dryRun !== true && !isNamed)
-    throw new AppError('usage', `--yes alone does not allow the restore of cluster ${cluster}`, { hint: `name the cluster: ${again} --yes --allow restore=${cluster}` });
+  const named = { code: 'restore', names: [cluster], deed: `the restore of cluster ${cluster}` };
+  if (isUnattended(invocation)) expectNamed(named, allow, again);
   const planWith: PlanWith = (loaded, context) => planRestore(loaded, backup, { ...context, mayReplace });
-  // Both need the snapshot until they have ended.
-  if (dryRun === true) await show(this, flags, planWith);
-  else
-    await carryOutFile(
-      this,
-      { ...flags, allow: others },
-      { planWith, words: { command: 'restore', hint: `look at ${again} --dry-run, then run it with --yes --allow restore=${cluster}`, again, goal: GOAL } },
-    );
+  const wording = { ...applyWording(flags, GOAL), again, unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }) };
+  // Awaited here, because the run needs the snapshot until it has ended.
+  await withDeployment(this, flags, { purpose: invocation.purpose, verify: flags.verify, planWith }, ({ operation, fleet }) =>
+    carryOut(this, invocation, { operation: { ...operation, command: 'restore' }, fleet, wording }),
+  );
 }
 
 /** Reads and checks the whole backup before kubewright plans anything. Connects to machines only if it is a snapshot on one of them. */
@@ -64,16 +56,6 @@ async function open(context: CliContext, path: string, { file, identity, ...sudo
   return opened;
 }
 
-/** Only shows the plan. */
-async function show(context: CliContext, { file, source, dead, ...sudo }: Omit<RestoreFlags, 'identity' | 'allow'>, planWith: PlanWith): Promise<void> {
-  await withPlan(context, { file, source, sudo, dead, collect: false, planWith }, async ({ planned: { json, refused, loaded } }) => {
-    const inWords: Words<PlanJson> = (plan, paint) => renderPlan(plan, { paint, nothing: GOAL, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
-    answer(context.terminal, json, inWords);
-    sayRefused(context.terminal, refused);
-    if (refused.length > 0) exitWith(context, exitCodes.unreachable);
-  });
-}
-
-function optionsOf({ file, source, dead = [], ...sudo }: Omit<RestoreFlags, 'identity' | 'allow'>): string {
-  return `${dead.map((node) => ` --dead ${node}`).join('')}${file === undefined ? '' : ` -f ${quote(file)}`}${source === undefined ? '' : ` --source ${quote(sourceWords(source))}`}${sudoWords(sudo)}`;
+function optionsOf({ file, source, dead, ...sudo }: Omit<RestoreFlags, 'identity' | 'allow'>): string {
+  return `${deadWords(dead)}${fileWords(file)}${sourceFlagWords(source)}${sudoWords(sudo)}`;
 }

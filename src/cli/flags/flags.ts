@@ -1,7 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { SourceWish } from '../../app/artifacts/artifact-source.ts';
-import { parseSource } from './parse-source.ts';
+import { parseSource, sourceWords } from './parse-source.ts';
 import type { OutputFormat } from '../terminal.ts';
+import { quote } from '../../shell/quote.ts';
 
 /** Flags of every command that prints a value. They apply before the command runs: see `terminalOf`. */
 export interface CommonFlags {
@@ -24,6 +25,9 @@ export const fileFlag = {
   file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'cluster file, or - for standard input [default = cluster.yaml]' },
 } as const;
 
+/** The flag as part of a command line. */
+export const fileWords = (file: string | undefined): string => (file === undefined ? '' : ` -f ${quote(file)}`);
+
 export interface SourceFlag {
   readonly source?: SourceWish;
 }
@@ -38,6 +42,9 @@ export const sourceFlag = {
     brief: 'where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it',
   },
 } as const;
+
+/** The flag as part of a command line. */
+export const sourceFlagWords = (source: SourceWish | undefined): string => (source === undefined ? '' : ` --source ${quote(sourceWords(source))}`);
 
 export interface TakeOverFlag {
   readonly takeOver?: string;
@@ -68,6 +75,9 @@ export const deadFlag = {
     brief: 'remove this node, which is no longer in the cluster file, without its machine: it will not come back',
   },
 } as const;
+
+/** The flags as part of a command line. */
+export const deadWords = (dead: readonly string[] = []): string => dead.map((node) => ` --dead ${node}`).join('');
 
 export interface UntilFlag {
   readonly until?: string;

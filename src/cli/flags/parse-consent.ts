@@ -1,4 +1,4 @@
-import type { Consent } from '../../app/deploy/preflight.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 import { wordsOfConsent } from '../../app/consents/consent-words.ts';
 import { AppError } from '../../errors/app-error.ts';
 

@@ -1,10 +1,10 @@
 import type { PlannedCaRotation } from '../../app/keys/plan-ca-rotation.ts';
-import type { Consent } from '../../app/deploy/preflight.ts';
-import { quote } from '../../shell/quote.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 import type { CarryOutFlags } from '../run/carry-out-command.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import type { CliContext } from '../context.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
+import { fileWords } from '../flags/flags.ts';
 
 export interface RotateCaFlags extends CarryOutFlags {
   readonly prepare?: boolean;
@@ -13,7 +13,7 @@ export interface RotateCaFlags extends CarryOutFlags {
 
 export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<void> {
   const { prepare = false, allow = [], file } = flags;
-  const option = `${file === undefined ? '' : ` -f ${quote(file)}`}${sudoWords(flags)}`;
+  const option = `${fileWords(file)}${sudoWords(flags)}`;
   const login = `kubewright kubeconfig${option} --merge`;
   await carryOutCommand<PlannedCaRotation>(this, flags, {
     command: 'certs rotate-ca',

@@ -1,11 +1,11 @@
 import type { PlannedSaKeyRotation } from '../../app/keys/plan-sa-key-rotation.ts';
-import type { Consent } from '../../app/deploy/preflight.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { quote } from '../../shell/quote.ts';
 import type { CarryOutFlags } from '../run/carry-out-command.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import type { CliContext } from '../context.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
+import { fileWords } from '../flags/flags.ts';
 
 export interface RotateSaKeyFlags extends CarryOutFlags {
   readonly prepare?: boolean;
@@ -22,7 +22,7 @@ const ENDS = {
 /** `certs rotate-sa-key`. */
 export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Promise<void> {
   const { prepare = false, keepOld = false, allow = [], file } = flags;
-  const option = `${file === undefined ? '' : ` -f ${quote(file)}`}${sudoWords(flags)}`;
+  const option = `${fileWords(file)}${sudoWords(flags)}`;
   const command = `kubewright certs rotate-sa-key${option}`;
   if (prepare && keepOld)
     throw new AppError('usage', '--prepare and --keep-old name different ends of the run', { hint: `run ${command} --prepare first, then ${command} --keep-old` });

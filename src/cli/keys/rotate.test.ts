@@ -13,8 +13,8 @@ function rotating(refusal?: AppError): { readonly verbs: Partial<Verbs>; readonl
   const { verbs } = plannedWorld({ steps: twoSteps });
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} });
   const rotate: Verbs['rotate'] = async () => ({
-    planEncryptionKeyRotation: async (_loaded: LoadedCluster, { collect }: SettleContext) => {
-      log.push(['plan', collect]);
+    planEncryptionKeyRotation: async (_loaded: LoadedCluster, { purpose }: SettleContext) => {
+      log.push(['plan', purpose.kind === 'run']);
       if (refusal !== undefined) throw refusal;
       return { json, refused: [] } as unknown as RunnablePlan;
     },

@@ -18,8 +18,8 @@ function resetting({ steps = twoSteps, refused = [] }: World = {}): { readonly v
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts: {} });
   const planned = { json, refused, stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] } } as unknown as PlannedReset;
   const reset: Verbs['reset'] = async () => ({
-    planClusterReset: async (_loaded, { allowed, collect }: ResetContext) => {
-      log.push(['plan', allowed, collect]);
+    planClusterReset: async (_loaded, { allowed, purpose }: ResetContext) => {
+      log.push(['plan', allowed, purpose.kind === 'run']);
       return planned;
     },
   });

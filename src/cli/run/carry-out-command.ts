@@ -1,28 +1,22 @@
+import type { Consent } from '../../app/consents/consents.ts';
+import { confirmingFlags, expectNamed, refuseOtherNames } from '../../app/consents/named-consents.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { Operation } from '../../app/flow/operation.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
-import type { Consent } from '../../app/deploy/preflight.ts';
-import type { PlanJson } from '../../contract/plan.ts';
-import { AppError } from '../../errors/app-error.ts';
-import { exitCodes } from '../../errors/codes.ts';
-import { renderClosing } from '../../render/closing.ts';
 import { renderPlan } from '../../render/plan.ts';
-import { quote } from '../../shell/quote.ts';
-import { carryOut, isAgreed, isTakeOverAgreed, leaveAll } from './carry-out.ts';
 import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
-import type { CommonFlags, FileFlag, TakeOverFlag } from '../flags/flags.ts';
-import { commonFlags, fileFlag, takeOverFlag } from '../flags/flags.ts';
+import type { CommonFlags, FileFlag } from '../flags/flags.ts';
+import { commonFlags, fileFlag, fileWords, takeOverFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoFlags, sudoWords } from '../flags/sudo-flags.ts';
-import type { Words } from '../terminal.ts';
-import { answer, say, show } from '../terminal.ts';
-import { withFleet } from './with-fleet.ts';
+import type { Wording } from './carry-out.ts';
+import { carryOut, previewFirst } from './carry-out.ts';
+import type { RunFlags } from './invocation.ts';
+import { invocationOf, isUnattended } from './invocation.ts';
+import { settleContextOf, withFleet } from './with-fleet.ts';
 
-export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, TakeOverFlag {
-  readonly yes?: boolean;
-  readonly dryRun?: boolean;
-}
+export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {}
 
 /** Flags of commands that plan one kind of change and carry it out. */
 export const carryOutFlags = {
@@ -35,77 +29,59 @@ export const carryOutFlags = {
 } as const;
 
 /** A command that plans one kind of change and carries it out. */
-export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> {
+export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends Pick<Wording<P>, 'proposal'> {
   /** Without its flags. */
   readonly command: string;
   /** What is true afterwards. */
   readonly goal: string;
-  /** Last lines after a run. */
-  readonly next: readonly string[];
+  /** Last lines after a run. A list appears only if the plan had steps. */
+  readonly next: readonly string[] | ((planned: P) => readonly string[]);
   readonly plan: (loaded: LoadedCluster, context: SettleContext) => Promise<P>;
   /** Flags of this command alone, as part of a command line. */
   readonly words?: string;
   /** Lines about a plan with steps, before the question. */
   readonly notes?: (planned: P) => readonly string[];
-  /** With `--yes`, the user must also name the cluster: `--allow CODE=CLUSTER`. */
-  readonly consent?: Omit<NamedConsent, 'name'> & Pick<NamedCommand, 'deed'>;
+  /** With `--yes`, the user must also name the cluster: `--allow CODE=CLUSTER`. `deed`: what the command does with the cluster, as a noun. */
+  readonly consent?: { readonly code: string; readonly allowed: readonly Consent[]; readonly deed: string };
+  /** Whether the checks of `verify` follow the run. */
+  readonly verify?: boolean;
 }
 
-/** Plans, shows the plan, asks, and carries it out. */
+/** Carries out a command on the machines of the cluster file. */
 export async function carryOutCommand<P extends RunnablePlan>(context: CliContext, flags: CarryOutFlags, wish: PlannedCommand<P>): Promise<void> {
-  const { command, goal, next, plan, words = '', notes = () => [], consent } = wish;
-  const startedMs = Date.now();
-  const { dryRun = false, yes, file, takeOver } = flags;
-  const { terminal, interruption } = context;
-  if (!(await isTakeOverAgreed(context, { ...flags, onlyLooks: dryRun ? '--dry-run' : undefined }))) return leaveAll(context);
-  await withFleet(context, { file, sudo: flags, onlyLooks: dryRun }, async ({ loaded, fleet }) => {
-    const again = `kubewright ${command}${file === undefined ? '' : ` -f ${quote(file)}`}${words}${sudoWords(flags)}`;
-    const confirmed = consent === undefined ? '--yes' : confirmedBy(consent, loaded.cluster.wide.name, { command, again, isNeeded: yes === true && !dryRun });
-    const planned = await plan(loaded, { fleet, signal: interruption.signal, onProgress: (line) => say(terminal, line), collect: !dryRun, takeOver });
-    const inWords: Words<PlanJson> = (value, paint) => renderPlan(value, { paint, nothing: goal });
-    const hasSteps = planned.json.steps.length > 0;
-    if (dryRun) answer(terminal, planned.json, inWords);
-    else if (terminal.format === 'text' && hasSteps) show(terminal, planned.json, inWords);
-    for (const line of hasSteps ? notes(planned) : []) say(terminal, line);
-    if (dryRun) return exitWith(context, exitCodes.ok);
-    if (hasSteps && yes !== true && !(await isAgreed(context, { command, hint: `look at ${again} --dry-run, then run it with ${confirmed}` }))) return leaveAll(context, takeOver);
-    const outcome = await carryOut(context, { planned, fleet, command, again });
-    if (terminal.format === 'text') show(terminal, { ...outcome, again, goal, next: hasSteps ? next : [], elapsedMs: Date.now() - startedMs }, renderClosing);
-    exitWith(context, outcome.exitCode);
+  const { command, plan, words = '', consent, verify = false } = wish;
+  const invocation = await invocationOf(context, flags);
+  if (invocation === undefined) return;
+  await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: invocation.purpose.kind === 'preview' }, async ({ loaded, fleet }) => {
+    const { cluster } = loaded;
+    const again = `kubewright ${command}${fileWords(flags.file)}${words}${sudoWords(flags)}`;
+    const named = consent && { code: consent.code, names: [cluster.wide.name], deed: `${consent.deed} of cluster ${cluster.wide.name}` };
+    if (named !== undefined) {
+      refuseOtherNames(named, consent?.allowed ?? [], { command, again });
+      if (isUnattended(invocation)) expectNamed(named, consent?.allowed ?? [], again);
+    }
+    const settle = settleContextOf(context, fleet, invocation.purpose);
+    const operation: Operation<P> = {
+      command,
+      plan: () => plan(loaded, settle),
+      verify: () => (verify ? async (onProgress) => (await context.verbs.verifyApplied()).verifyApplied({ cluster, fleet, signal: settle.signal, onProgress }) : undefined),
+    };
+    await carryOut(context, invocation, { operation, fleet, wording: wordingOf(wish, flags, { again, hint: previewFirst(again, named && confirmingFlags(named)) }) });
   });
 }
 
-/** The flags that confirm the command. Throws `usage` if they are needed and missing. */
-function confirmedBy(
-  consent: NonNullable<PlannedCommand['consent']>,
-  name: string,
-  { command, again, isNeeded }: { readonly command: string; readonly again: string; readonly isNeeded: boolean },
-): string {
-  const confirmed = `--yes --allow ${consent.code}=${name}`;
-  expectClusterNamed({ ...consent, name }, { command, deed: consent.deed, isNeeded, full: `${again} ${confirmed}` });
-  return confirmed;
-}
-
-interface NamedConsent {
-  readonly code: string;
-  readonly allowed: readonly Consent[];
-  /** The cluster of the file. */
-  readonly name: string;
-}
-
-interface NamedCommand {
-  readonly command: string;
-  /** What the command does with the cluster, as a noun. */
-  readonly deed: string;
-  /** Nobody is asked. */
-  readonly isNeeded: boolean;
-  /** The right command line. */
-  readonly full: string;
-}
-
-/** Throws `usage` if the user must name the cluster, or has named another one, which was probably meant. */
-export function expectClusterNamed({ code, allowed, name }: NamedConsent, { command, deed, isNeeded, full }: NamedCommand): void {
-  if (allowed.some((consent) => consent.code !== code || consent.node !== name))
-    throw new AppError('usage', `${command} accepts only --allow ${code}=${name}, the cluster of the file`, { hint: `run ${full}` });
-  if (isNeeded && allowed.length === 0) throw new AppError('usage', `--yes alone does not allow ${deed} of cluster ${name}`, { hint: `name the cluster: ${full}` });
+function wordingOf<P extends RunnablePlan>(wish: PlannedCommand<P>, flags: CarryOutFlags, { again, hint }: { readonly again: string; readonly hint: string }): Wording<P> {
+  const { command, goal, next, notes, proposal } = wish;
+  return {
+    again,
+    proposal,
+    preview: () => (plan, paint) => renderPlan(plan, { paint, nothing: goal }),
+    notes: (planned) => (planned.json.steps.length > 0 ? (notes?.(planned) ?? []) : []),
+    unasked: () => ({ command, hint }),
+    closing: (planned, { verification }) => ({
+      goal,
+      next: typeof next === 'function' ? next(planned) : planned.json.steps.length > 0 ? next : [],
+      ...(verification !== undefined && verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${fileWords(flags.file)}${sudoWords(flags)}` }),
+    }),
+  };
 }

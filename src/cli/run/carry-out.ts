@@ -1,121 +1,110 @@
-import type { Verification } from '../../app/deploy/verify-applied.ts';
-import type { ApplyOutcome } from '../../app/run/apply-cluster.ts';
+import type { Operation } from '../../app/flow/operation.ts';
+import type { VerifiedOutcome } from '../../app/flow/run-and-verify.ts';
+import type { OperationEnd, Requester } from '../../app/flow/run-operation.ts';
+import { runOperation } from '../../app/flow/run-operation.ts';
 import type { Fleet } from '../../app/look/observe-fleet.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
-import type { EventFields } from '../../contract/event.ts';
+import type { PlanJson } from '../../contract/plan.ts';
+import type { ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import { showProgress } from '../../render/progress.ts';
-import { findingsOf, showCheck } from '../deploy/show-check.ts';
-import type { CliContext, Interruption } from '../context.ts';
+import type { Closing } from '../../render/closing.ts';
+import { renderClosing } from '../../render/closing.ts';
+import { renderReport } from '../../render/findings.ts';
+import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
-import type { TakeOverFlag } from '../flags/flags.ts';
-import { say } from '../terminal.ts';
+import type { Words } from '../terminal.ts';
+import { answer, say, show } from '../terminal.ts';
+import type { Invocation } from './invocation.ts';
+import { canAsk, leaveAll } from './invocation.ts';
+import { sayRefused } from './skipped-steps.ts';
+import { watchRun } from './watch-run.ts';
 
-/** Asks the user whether to run a plan. Throws `usage` if no one can answer. `hint` says how to continue in that case. */
-export async function isAgreed({ terminal, ask }: CliContext, { command, hint }: { readonly command: string; readonly hint: string }): Promise<boolean> {
-  if (terminal.canAsk && terminal.format === 'text') return ask('Run this plan?');
-  throw new AppError('usage', `${command} needs your confirmation before it changes machines, and cannot ask for it here`, { hint });
+/** What a command prints about its operation. */
+export interface Wording<P> {
+  /** The command line that continues if the run stops early. */
+  readonly again: string;
+  /** The plan of `--dry-run`. */
+  readonly preview: (planned: P) => Words<PlanJson>;
+  /** The plan before the question. Default: as in the preview, if it has steps. */
+  readonly proposal?: ((planned: P) => Words<PlanJson>) | undefined;
+  /** Lines after the plan. */
+  readonly notes?: (planned: P) => readonly string[];
+  /** For the error if nobody can be asked: the name of the command, and how to continue. */
+  readonly unasked: (planned: P) => { readonly command: string; readonly hint: string };
+  /** `report`: findings that precede the last lines. */
+  readonly closing: (planned: P, outcome: VerifiedOutcome) => Pick<Closing, 'goal' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
 }
 
-/** Reports that nothing was changed, and sets the exit code. `ended`: a run whose locks `--take-over` has already taken. */
-export function leaveAll(context: CliContext, ended?: string): void {
-  context.terminal.stdout.write(
-    ended === undefined ? 'nothing was changed\n' : `nothing was changed, but run ${ended} was ended. The next kubewright apply continues from there\n`,
-  );
+export interface Job<P extends RunnablePlan> {
+  readonly operation: Operation<P>;
+  readonly wording: Wording<P>;
+  /** Machines for plans that do not name their own. */
+  readonly fleet: Fleet;
+}
+
+/** Carries out an operation on the terminal, or only shows its plan. Sets the exit code. Returns the outcome if a plan ran. */
+export async function carryOut<P extends RunnablePlan>(context: CliContext, invocation: Invocation, job: Job<P>): Promise<VerifiedOutcome | undefined> {
+  const { operation, wording, fleet } = job;
+  const { verbs, interruption } = context;
+  if (invocation.purpose.kind === 'preview') return showPreview(context, await operation.plan(), wording);
+  const end = await runOperation(operation, requesterOn(context, invocation, wording), {
+    fleet,
+    signal: interruption.signal,
+    hardSignal: interruption.hardSignal,
+    applyCluster: async (planned, run) => (await verbs.apply()).applyCluster(planned, run),
+  });
+  return showEnd(context, invocation, end, wording);
+}
+
+function showPreview<P extends RunnablePlan>(context: CliContext, planned: P, wording: Wording<P>): undefined {
+  answer(context.terminal, planned.json, wording.preview(planned));
+  sayNotes(context, planned, wording);
+  exitWith(context, planned.refused.length > 0 ? exitCodes.unreachable : exitCodes.ok);
+}
+
+function requesterOn<P extends RunnablePlan>(context: CliContext, { yes }: Invocation, wording: Wording<P>): Requester<P> {
+  const { terminal } = context;
+  return {
+    show: (planned) => {
+      const words = wording.proposal ?? (planned.json.steps.length > 0 ? wording.preview : undefined);
+      if (terminal.format === 'text' && words !== undefined) show(terminal, planned.json, words(planned));
+      sayNotes(context, planned, wording);
+    },
+    agrees: async (planned) => {
+      if (yes) return true;
+      if (canAsk(context)) return context.ask('Run this plan?');
+      const { command, hint } = wording.unasked(planned);
+      throw new AppError('usage', `${command} needs your confirmation before it changes machines, and cannot ask for it here`, { hint });
+    },
+    watch: ({ json }) => watchRun(context, { hasSteps: json.steps.length > 0, again: wording.again }),
+    onProgress: (line) => say(terminal, line),
+  };
+}
+
+function sayNotes<P extends RunnablePlan>({ terminal }: CliContext, planned: P, { notes }: Wording<P>): void {
+  sayRefused(terminal, planned.refused);
+  for (const line of notes?.(planned) ?? []) say(terminal, line);
+}
+
+function showEnd<P>(context: CliContext, { purpose, startedMs }: Invocation, end: OperationEnd<P>, { again, closing }: Wording<P>): VerifiedOutcome | undefined {
+  const { terminal } = context;
+  if (end.kind === 'declined') return end.reached === undefined ? leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined) : leaveAt(context, end.reached);
+  const { planned, outcome } = end;
+  if (terminal.format === 'text') {
+    const { report, ...words } = closing(planned, outcome);
+    if (report !== undefined) show(terminal, report, renderReport);
+    show(terminal, { ...outcome, ...words, again, elapsedMs: Date.now() - startedMs }, renderClosing);
+  }
+  exitWith(context, outcome.exitCode);
+  return outcome;
+}
+
+/** Reports a declined plan after an earlier one has changed the cluster. */
+function leaveAt(context: CliContext, reached: string): undefined {
+  context.terminal.stdout.write(`the cluster stays at Kubernetes ${reached}. The next kubewright apply continues from there\n`);
   exitWith(context, exitCodes.interrupted);
 }
 
-/** Flags that matter together with `--take-over`. */
-interface TakeOverWish extends TakeOverFlag {
-  readonly yes?: boolean;
-  /** The flag that prevents all changes, if it was given. */
-  readonly onlyLooks?: string | undefined;
-}
-
-/**
- * Whether to end another run, which may be active, at once. Asks the user unless `--yes` is given. Throws `usage` if no one can answer, or if the command
- * changes nothing.
- */
-export async function isTakeOverAgreed({ terminal, ask }: CliContext, { takeOver, yes, onlyLooks }: TakeOverWish): Promise<boolean> {
-  if (takeOver === undefined) return true;
-  if (onlyLooks !== undefined) throw new AppError('usage', `--take-over ends another run, but ${onlyLooks} changes nothing`, { hint: 'remove one of the two flags' });
-  if (yes === true) return true;
-  if (terminal.canAsk && terminal.format === 'text') return ask(`End run ${takeOver} now? It stays ended even if you decline the plan.`);
-  throw new AppError('usage', '--take-over ends another run at once. It needs your confirmation, and cannot ask for it here', { hint: 'add --yes' });
-}
-
-/** A plan, its machines, and the command that continues if the run stops early. */
-export interface ToCarryOut {
-  readonly planned: RunnablePlan;
-  readonly fleet: Fleet;
-  readonly again: string;
-  /** The command without its flags. */
-  readonly command: string;
-  /** Checks the cluster after a successful run. Undefined if there is nothing to check. `onProgress` receives one line per activity. */
-  readonly check?: ((onProgress: (line: string) => void) => Promise<Verification>) | undefined;
-}
-
-export interface CarriedOut extends ApplyOutcome {
-  readonly verification?: Verification;
-}
-
-/** Runs a plan and shows its progress. */
-export async function carryOut(context: CliContext, { planned, fleet, again, command, check }: ToCarryOut): Promise<CarriedOut> {
-  const { terminal, verbs, interruption } = context;
-  const { applyCluster } = await verbs.apply();
-  const progress = showProgress({ stream: terminal.stdout, format: terminal.format, env: terminal.env });
-  const running = new Map<string, string>();
-  let end: Extract<EventFields, { readonly type: 'run.finished' }> | undefined;
-  let verification: Verification | undefined;
-  const show = (event: EventFields): void => {
-    // A run without steps ends with its own message.
-    if (terminal.format === 'json' || planned.json.steps.length > 0) progress.accept(event);
-  };
-  const emit = (event: EventFields): void => {
-    note(running, event);
-    // Shown last, together with the results of the checks.
-    if (event.type === 'run.finished' && check !== undefined) end = event;
-    else show(event);
-  };
-  const tell = (line: string): void => (terminal.format === 'json' ? say(terminal, line) : progress.say(line));
-  const stopTelling = tellOfStops(interruption, { tell, running, again });
-  try {
-    const outcome = await applyCluster(planned, { fleet, command, signal: interruption.signal, hardSignal: interruption.hardSignal, emit, onWarning: tell, onProgress: tell });
-    if (check === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
-    verification = await showCheck(check, terminal.format === 'json' ? () => undefined : (event) => progress.accept(event));
-    return { ...outcome, verification, exitCode: outcome.exitCode === exitCodes.ok ? verification.exitCode : outcome.exitCode };
-  } finally {
-    if (end !== undefined) show({ ...end, ...(verification !== undefined && { verification: findingsOf(verification) }) });
-    stopTelling();
-    progress.end();
-  }
-}
-
-/** Records the running steps. After a request to stop, kubewright waits for them. */
-function note(running: Map<string, string>, event: EventFields): void {
-  if (event.type === 'step.started') running.set(event.step, `${event.node ?? ''} ${event.title}`.trim());
-  if (event.type === 'step.finished' || event.type === 'step.failed') running.delete(event.step);
-}
-
-/** Reports the effect of each request to stop. */
-function tellOfStops(
-  { signal, hardSignal }: Interruption,
-  { tell, running, again }: { readonly tell: (line: string) => void; readonly running: ReadonlyMap<string, string>; readonly again: string },
-): () => void {
-  const first = (): void => {
-    if (hardSignal.aborted) return;
-    tell(
-      running.size === 0
-        ? 'stopping: no step is running'
-        : `stopping: waiting for ${[...running.values()].join(', ')}. To end kubewright now, press Ctrl-C again: running steps finish on their nodes`,
-    );
-  };
-  const second = (): void => tell(`ended: running steps finish on their nodes. To continue, run ${again}`);
-  signal.addEventListener('abort', first);
-  hardSignal.addEventListener('abort', second);
-  return () => {
-    signal.removeEventListener('abort', first);
-    hardSignal.removeEventListener('abort', second);
-  };
-}
+/** How to continue if nobody can be asked, for commands with `--dry-run`. */
+export const previewFirst = (again: string, confirmingFlags = '--yes'): string => `look at ${again} --dry-run, then run it with ${confirmingFlags}`;

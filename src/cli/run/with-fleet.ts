@@ -5,6 +5,8 @@ import type { CliContext } from '../context.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoPasswordFor } from './sudo-password.ts';
 import { say } from '../terminal.ts';
+import type { Purpose } from '../../app/flow/purpose.ts';
+import type { SettleContext } from '../../app/look/observe-settled.ts';
 
 export interface LoadedFleet {
   readonly loaded: LoadedCluster;
@@ -42,6 +44,11 @@ export async function withFleet(
   // The first request to stop must not close the connections to running steps.
   await using open = openFleet(cluster, { signal: interruption.hardSignal, onlyLooks, sudoPassword, unedited });
   await use({ loaded, fleet: open.fleet, reach: open.reach });
+}
+
+/** What every planning function needs. Its progress goes to stderr. */
+export function settleContextOf({ terminal, interruption }: CliContext, fleet: LoadedFleet['fleet'], purpose: Purpose): SettleContext {
+  return { fleet, purpose, signal: interruption.signal, onProgress: (line) => say(terminal, line) };
 }
 
 /** Login users on the machines of a cluster. */

@@ -1,6 +1,6 @@
 import type { ApplyContext, ApplyOutcome } from '../../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
-import type { PlannedCluster } from '../../app/deploy/plan-cluster.ts';
+import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { PlanJson, PlanStepJson } from '../../contract/plan.ts';
 import { planJson } from '../../contract/plan.ts';
 import type { FindingJson } from '../../contract/report.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PlanContext } from '../../app/deploy/plan-cluster.ts';
+import type { PlanContext } from '../../app/deploy/plan-context.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { BenchOptions } from '../testing/cli-bench.ts';
 import { runOnBench } from '../testing/cli-bench.ts';

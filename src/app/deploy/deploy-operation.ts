@@ -1,0 +1,80 @@
+import type { Action } from '../../actions/action.ts';
+import type { PlanJson } from '../../contract/plan.ts';
+import { systemWords } from '../../util/system-words.ts';
+import type { writeLock } from '../artifacts/artifact-lock.ts';
+import { artifactNarrator } from '../artifacts/artifact-narrator.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { saveEditedFile } from '../files/save-edited-file.ts';
+import type { Operation } from '../flow/operation.ts';
+import { concernedFleet } from '../look/concerned-fleet.ts';
+import { refuseUnreviewed } from '../refusals/refuse-unreviewed.ts';
+import type { PlanContext, PlannedCluster } from './plan-context.ts';
+import type { verifyApplied } from './verify-applied.ts';
+
+export type PlanWith = (loaded: LoadedCluster, context: PlanContext) => Promise<PlannedCluster>;
+
+/** Loads the code of each part of a deployment when it is first needed. Tests pass fakes. */
+export interface DeployVerbs {
+  readonly plan: () => Promise<{ readonly planCluster: PlanWith }>;
+  readonly editedFile: () => Promise<{ readonly saveEditedFile: typeof saveEditedFile }>;
+  readonly lock: () => Promise<{ readonly writeLock: typeof writeLock }>;
+  readonly verifyApplied: () => Promise<{ readonly verifyApplied: typeof verifyApplied }>;
+}
+
+export interface DeployRequest extends Omit<PlanContext, 'onArtifact' | 'reached'> {
+  /** Default: true. Whether the checks of `verify` follow a run that changed something. */
+  readonly verify?: boolean | undefined;
+  /** Only steps of this plan may run. */
+  readonly reviewed?: PlanJson | undefined;
+  /** Default: `planCluster`. */
+  readonly planWith?: PlanWith | undefined;
+}
+
+/** Makes the cluster match its file. The edits of the file and a new `cluster.lock` are written only if the plan runs. */
+export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed, planWith, ...request }: DeployRequest, verbs: DeployVerbs): Operation<PlannedCluster> {
+  const { fleet, signal, onProgress, changed, until } = request;
+  const context: PlanContext = { ...request, onArtifact: artifactNarrator(onProgress) };
+  const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
+  // By then, the file has its edits, and the nodes have joined or left.
+  const { edited: _written, ...saved } = loaded;
+  const planNext = async (reached: string): Promise<PlannedCluster> => (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
+  return {
+    command: 'apply',
+    plan: async () => {
+      // The logins run while the planners load and find their probes.
+      await Promise.all([...concernedFleet(loaded.cluster, fleet, changed).values()].flatMap((host) => host.connectAhead?.(signal) ?? []));
+      const planned = await (await planner())(loaded, context);
+      if (reviewed !== undefined) refuseUnreviewed(planned.json, reviewed);
+      return planned;
+    },
+    beforeRun: async (planned) => {
+      if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
+      if (planned.newLock !== undefined) await keepNewLock(planned.newLock, verbs, onProgress);
+    },
+    verify: (planned) => {
+      if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;
+      const looked = new Map([...fleet].filter(([lane]) => planned.fleet?.has(lane) !== false));
+      return async (onCheck) => (await verbs.verifyApplied()).verifyApplied({ cluster: planned.loaded.cluster, fleet: looked, signal, onProgress: onCheck });
+    },
+    // With `until` or a reviewed plan, the user has allowed only one plan.
+    planNext: until === undefined && reviewed === undefined ? planNext : undefined,
+  };
+}
+
+const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies readonly Action['kind'][];
+
+/** Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one. */
+function awaitsNetworkPlugin({ loaded, json }: PlannedCluster): boolean {
+  return loaded.cluster.wide.network.plugin === 'none' && json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
+}
+
+/** If the lock cannot be written, the deployment continues. */
+async function keepNewLock({ path, lock }: NonNullable<PlannedCluster['newLock']>, verbs: DeployVerbs, onProgress: (line: string) => void): Promise<void> {
+  try {
+    await (await verbs.lock()).writeLock(path, lock);
+    onProgress(`wrote ${path}, which pins the bytes of all programs and images for later runs. Keep it next to the cluster file`);
+  } catch (cause) {
+    if (!(cause instanceof Error && 'syscall' in cause)) throw cause;
+    onProgress(`${path} could not be written (${systemWords(cause)}). Later runs may use other programs and images`);
+  }
+}

@@ -1,0 +1,51 @@
+import { AppError } from '../../errors/app-error.ts';
+import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
+import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import { extendedLock } from '../artifacts/lock-differences.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import { releaseBetween } from '../releases/release-between.ts';
+import { sourceForVersion } from '../releases/source-for-version.ts';
+import type { PlanContext, PlannedCluster } from './plan-context.ts';
+import type { Sources } from './plan-stage.ts';
+
+export interface LockedSources extends Sources {
+  /** Adds the lock file that pins the artifacts of the plan, if the existing one does not. */
+  readonly withNewLock: (planned: PlannedCluster) => PlannedCluster;
+}
+
+/** Chooses the sources of artifacts, and holds them to `cluster.lock`. A difference stops a run. Other plans only report it. */
+export async function lockedSources(loaded: LoadedCluster, context: PlanContext): Promise<LockedSources> {
+  const file = await readLock(loaded.path);
+  const sourceOf = (version: string): Promise<ArtifactSource> => sourceForVersion(version, context.source, { ...context, lock: file?.lock });
+  const locked = (source: ArtifactSource): ArtifactSource => {
+    if (file?.lock === undefined) return source;
+    const say = (differences: readonly string[]): void => differences.forEach((line) => context.onProgress(`differs from ${file.path}: ${line}`));
+    return underLock(source, file.lock, context.purpose.kind === 'run' ? refuseDifferences(file, loaded.path) : say);
+  };
+  const source = await sourceOf(loaded.cluster.wide.kubernetesVersion);
+  context.onProgress(`artifacts: ${source.words}`);
+  return {
+    last: locked(source),
+    between: {
+      choose: (minor) => releaseBetween(minor),
+      sourceOf: async (version) => {
+        refuseBundle(context.source, version);
+        return locked(await sourceOf(version));
+      },
+    },
+    withNewLock: (planned) => {
+      // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
+      if (file === undefined || planned.json.stages !== undefined) return planned;
+      const now = lockOf(source, planned.obtained);
+      const lock = file.lock === undefined ? now : extendedLock(file.lock, now);
+      return lock === undefined ? planned : { ...planned, newLock: { path: file.path, lock } };
+    },
+  };
+}
+
+function refuseBundle(source: SourceWish | undefined, version: string): void {
+  if (source?.source !== 'bundle') return;
+  throw new AppError('refused', `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only; nothing was changed`, {
+    hint: `write version ${version} into the cluster file and apply it with a bundle for it. Then do the same with the next version`,
+  });
+}

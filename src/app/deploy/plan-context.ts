@@ -1,0 +1,38 @@
+import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
+import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
+import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../artifacts/artifact-source.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { Reach } from '../look/look-at-leaving.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import type { Restoring } from '../restore/restoring.ts';
+
+export interface PlanContext extends SettleContext {
+  readonly onArtifact?: (event: ArtifactEvent) => void;
+  /** Opens the machines of nodes that leave. Without it, kubewright reaches only those in the fleet. */
+  readonly reach?: Reach | undefined;
+  /** Nodes that will not come back. They are removed although their machines are unreachable. */
+  readonly dead?: readonly string[] | undefined;
+  /** The only nodes that have changed since the last `apply`, if the caller knows them. Other workers are then not looked at, if possible. */
+  readonly changed?: ReadonlySet<string> | undefined;
+  /** The only worker that an upgrade changes in this run. Default: all workers. */
+  readonly until?: string | undefined;
+  /** Default: chosen automatically. */
+  readonly source?: SourceWish | undefined;
+  /** The version that an upgrade over several minor versions has reached in this run. Consents for earlier versions do not count for the next one. */
+  readonly reached?: string | undefined;
+  /** A backup that becomes the contents of the cluster. */
+  readonly restoring?: Restoring | undefined;
+  /** Replaces every other source. */
+  readonly artifacts?: ArtifactSource;
+}
+
+/** A plan for a cluster file. */
+export interface PlannedCluster extends RunnablePlan {
+  readonly loaded: LoadedCluster;
+  readonly obtained: ObtainedArtifacts;
+  /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
+  readonly consentsNeeded: readonly string[];
+  /** The new lock file, written next to the cluster file when the plan runs. Undefined if the lock stays as it is. */
+  readonly newLock?: { readonly path: string; readonly lock: ArtifactLockJson };
+}

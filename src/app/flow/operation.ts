@@ -1,0 +1,19 @@
+import type { Verification } from '../deploy/verify-applied.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+
+/** Checks the cluster. `onProgress` receives one line per activity. */
+export type Verify = (onProgress: (line: string) => void) => Promise<Verification>;
+
+/** A change of a cluster, such as a deployment, a reset or a repair. `runOperation` carries it out. */
+export interface Operation<P extends RunnablePlan> {
+  /** The command without its flags, for the journal. */
+  readonly command: string;
+  /** Looks at the machines and plans. Changes nothing. */
+  readonly plan: () => Promise<P>;
+  /** Writes files on the workstation, after the user has agreed and before the first step. */
+  readonly beforeRun?: (planned: P) => Promise<void>;
+  /** The checks after a run that changed something. Undefined if there are none. */
+  readonly verify?: (planned: P) => Verify | undefined;
+  /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */
+  readonly planNext?: ((reached: string) => Promise<P>) | undefined;
+}

@@ -1,0 +1,61 @@
+import type { EventFields } from '../../contract/event.ts';
+import { exitCodes } from '../../errors/codes.ts';
+import type { Verification } from '../deploy/verify-applied.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-cluster.ts';
+import type { Verify } from './operation.ts';
+
+/** Where plans run. */
+export interface Runner extends Pick<ApplyContext, 'fleet' | 'signal' | 'hardSignal'> {
+  readonly applyCluster: typeof applyCluster;
+}
+
+export type VerifyProgress = { readonly type: 'started' } | { readonly type: 'checking'; readonly what: string } | { readonly type: 'passed' };
+
+/** Follows one run. */
+export interface RunWatcher extends Disposable {
+  /** `run.finished` is the last event. It contains the result of the checks. */
+  readonly onEvent: (event: EventFields) => void;
+  /** Receives warnings, and one line for each wait before the run starts. */
+  readonly onLine: (line: string) => void;
+  readonly onVerify?: (progress: VerifyProgress) => void;
+}
+
+/** If the run succeeded, the exit code is that of the checks. */
+export interface VerifiedOutcome extends ApplyOutcome {
+  readonly verification?: Verification;
+}
+
+interface RunRequest extends Runner {
+  readonly command: string;
+  readonly verify: Verify | undefined;
+  readonly watch: () => RunWatcher;
+}
+
+/** Runs a plan. Checks the cluster afterwards if the run succeeded and changed something. */
+export async function runAndVerify(planned: RunnablePlan, { applyCluster, verify, watch, ...context }: RunRequest): Promise<VerifiedOutcome> {
+  using watcher = watch();
+  const { onEvent, onLine } = watcher;
+  let finished: Extract<EventFields, { readonly type: 'run.finished' }> | undefined;
+  const emit = (event: EventFields): void => {
+    if (event.type === 'run.finished' && verify !== undefined) finished = event;
+    else onEvent(event);
+  };
+  try {
+    const outcome = await applyCluster(planned, { ...context, emit, onWarning: onLine, onProgress: onLine });
+    if (verify === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
+    const verification = await verifyFor(watcher, verify);
+    const { ok, findings, unknown } = verification.report;
+    finished &&= { ...finished, verification: { ok, findings, unknown } };
+    return { ...outcome, verification, exitCode: outcome.exitCode === exitCodes.ok ? verification.exitCode : outcome.exitCode };
+  } finally {
+    if (finished !== undefined) onEvent(finished);
+  }
+}
+
+async function verifyFor({ onVerify }: RunWatcher, verify: Verify): Promise<Verification> {
+  onVerify?.({ type: 'started' });
+  const verification = await verify((what) => onVerify?.({ type: 'checking', what }));
+  if (verification.exitCode === exitCodes.ok) onVerify?.({ type: 'passed' });
+  return verification;
+}

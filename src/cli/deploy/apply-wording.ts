@@ -1,0 +1,73 @@
+import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
+import type { Verification } from '../../app/deploy/verify-applied.ts';
+import type { PlanJson } from '../../contract/plan.ts';
+import type { Closing } from '../../render/closing.ts';
+import { renderFileEdit } from '../../render/file-diff.ts';
+import { harmlessValue } from '../../render/harmless.ts';
+import { renderPlan } from '../../render/plan.ts';
+import { renderSummary } from '../../render/summary.ts';
+import { quote } from '../../shell/quote.ts';
+import type { Consent } from '../../app/consents/consents.ts';
+import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
+import { consentWords } from '../flags/parse-consent.ts';
+import { sudoWords } from '../flags/sudo-flags.ts';
+import type { Wording } from '../run/carry-out.ts';
+import type { DeployFlags } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf } from './with-deployment.ts';
+
+interface Flags extends DeployFlags {
+  readonly plan?: string;
+  readonly allow?: readonly Consent[];
+}
+
+const UNASKED = { command: 'apply', hint: 'look at kubewright plan, then run apply with --yes' };
+/** The edit is not in the file yet, so `plan` and `apply` would not know it. */
+const UNASKED_OF_EDIT = { command: 'this command', hint: 'run it again with --yes' };
+
+/** The words of `apply`, and of commands that end like it. `goal`: what is true afterwards. */
+export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<PlannedCluster> {
+  const { source, plan, allow = [], dead, until } = flags;
+  return {
+    again: `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${consentWords(allow)}${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
+    preview:
+      ({ loaded, refused }) =>
+      (json, paint) =>
+        renderPlan(json, { paint, nothing: goal, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 }),
+    proposal: (planned) => (json, paint) => {
+      const { path, edited } = planned.loaded;
+      return `${edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint)}${renderSummary(json, { paint, ...summaryViewOf(planned) })}`;
+    },
+    unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
+    closing: ({ json, refused }, { verification }) => ({
+      report: verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0 ? verification.report : undefined,
+      ...(endOnTheWay(flags, json) ?? {
+        goal,
+        next: nextLines(flags, verification),
+        checkAgain: verification !== undefined && verification.exitCode !== 0 && refused.length === 0 ? `kubewright verify${optionWords(flags)}` : undefined,
+      }),
+    }),
+  };
+}
+
+const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${sudoWords(sudo)}`;
+
+const goalOf = ({ until }: Flags): string => (until === undefined ? 'the cluster matches the cluster file' : `${until} has the version in the cluster file`);
+
+function nextLines(flags: Flags, verification: Verification | undefined): readonly string[] {
+  const option = optionWords(flags);
+  return [
+    'next:',
+    ...(flags.until === undefined ? [] : [`  kubewright apply${option}   # upgrades the other workers`]),
+    ...(verification === undefined ? [`  kubewright verify${option}`] : []),
+    `  kubewright kubeconfig${option} --out kubeconfig`,
+    '  kubectl --kubeconfig kubeconfig get nodes',
+  ];
+}
+
+/** Words for a run that ended at a version on the way. The next command is the one that continues, not `verify`. */
+function endOnTheWay(flags: Flags, { stages: [reached, following] = [] }: PlanJson): Pick<Closing, 'goal' | 'next'> | undefined {
+  if (following === undefined) return undefined;
+  const { plan, until } = flags;
+  const what = until === undefined ? `continues with ${following}` : `upgrades the other workers, then continues with ${following}`;
+  return { goal: `${until ?? 'the cluster'} has ${reached}`, next: [`next: kubewright ${plan === undefined ? 'apply' : 'plan'}${optionWords(flags)}   # ${what}`] };
+}
