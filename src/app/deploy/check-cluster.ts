@@ -18,6 +18,7 @@ import type { PreflightContext } from './preflight.ts';
 import type { Consents } from '../consents/consents.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight } from './preflight.ts';
 import { PREVIEW } from '../flow/purpose.ts';
+import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 
 export interface Checked {
   readonly report: ReportJson;
@@ -47,12 +48,13 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // A bundle can be checked now. Other sources would have to build or download first.
   if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
-  const snapshot = await observeSettled([...preflightProbes, ...manualFlagProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
+  const snapshot = await observeSettled([...preflightProbes, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
     ...context,
     purpose: PREVIEW,
     controlPlanes: controlPlaneLanes(loaded.cluster.nodes),
   });
   refuseDisputed(loaded.cluster.nodes, snapshot);
+  refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
   const judged = await judgePreflight(loaded, snapshot, { ...context, purpose: PREVIEW, packages, architectures: source?.architectures }, context.consents.allowed);
   const { report, errors, warnings } = judged;

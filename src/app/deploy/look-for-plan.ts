@@ -20,6 +20,7 @@ import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { NO_RESTORE } from '../restore/restoring.ts';
 import { judgeOf, operatorSecrets } from '../run/operator-secrets.ts';
 import type { PlanContext } from './plan-context.ts';
+import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -39,7 +40,7 @@ export interface Look {
 
 type BeforeLook = Omit<Look, 'input' | 'aside'> & { readonly input: Omit<DeployInput, 'snapshot'> };
 
-/** Looks at the machines that the change concerns. Throws `locked`, and `refused` if they belong to different clusters. */
+/** Looks at the machines that the change concerns. Throws `locked`, and `refused` if they belong to different clusters or to one that kubewright did not create. */
 export async function firstLook({ cluster, desired }: LoadedCluster, source: ArtifactSource, context: PlanContext): Promise<Look> {
   const { purpose, restoring = NO_RESTORE } = context;
   const { release, names } = source;
@@ -67,11 +68,12 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { input, looked, fleet } = before;
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
-  const probes = [...deployProbes(input), ...preflightProbes];
+  const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
   const seen = await observeSettled(probes, { ...context, fleet: looked, controlPlanes: controlPlaneLanes(cluster.nodes) });
   if (concernsOthers(before, seen, context)) return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);
   const { snapshot, restoration } = await restoring.judge(seen);
+  refuseForeignCluster(cluster.nodes, snapshot);
   const whole = await withLeavingMachines(cluster, snapshot, { ...context, fleet, probes });
   return { ...before, input: { ...input, restoration, snapshot: whole.snapshot }, aside: new Set(notLookedAt(cluster, looked)), fleet: whole.fleet };
 }

@@ -1,0 +1,34 @@
+import { AppError } from '../../errors/app-error.ts';
+import { compareAuthorities, controlPlaneLanes, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
+import type { ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { APPLIED_SETTINGS } from '../../planners/documents/applied-settings.ts';
+import { STORE_DIR } from '../../shell/remote-paths.ts';
+
+const KUBELET = '/usr/local/bin/kubelet';
+
+export const creatorProbes: readonly ProbeRequest[] = [{ probe: 'file', path: KUBELET, text: false }];
+
+/**
+ * Throws `refused` if the machines run a cluster that other software created. Every release of kubewright leaves two marks, and one is enough. The kubelet is
+ * installed before `kubeadm init`, so a half-made cluster has it. The ConfigMap comes later. The endpoint, the API proxy and the ledger prove nothing, because
+ * `audit --fix` leaves them too.
+ */
+export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Snapshot): void {
+  const { cluster, hosts } = snapshot;
+  if (cluster.state !== 'known' || APPLIED_SETTINGS in cluster.value.configMaps) return;
+  const { trusted } = compareAuthorities(hosts, controlPlaneLanes(nodes));
+  if (knownHosts(snapshot).some(([lane, host]) => trusted.includes(lane) && hasControlPlaneFiles(host) && hasOwnKubelet(host))) return;
+  throw new AppError('refused', `${cluster.value.via} belongs to a cluster that kubewright did not create; nothing was changed`, {
+    details: [`the cluster has no ConfigMap ${APPLIED_SETTINGS}`, `kubewright did not install ${KUBELET} on any control plane that answered`],
+    hint: 'check the addresses in the cluster file. To move from this cluster to kubewright, read docs/migration.md. kubewright audit works on it as it is',
+  });
+}
+
+function hasOwnKubelet({ files }: HostFacts): boolean {
+  const kubelet = files[KUBELET];
+  return kubelet?.type === 'link' && kubelet.target.startsWith(`${STORE_DIR}/`);
+}
