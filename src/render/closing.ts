@@ -2,13 +2,21 @@ import { formatDuration } from './duration.ts';
 import type { Paint } from './paint.ts';
 import { renderTable } from './table.ts';
 
+interface Traffic {
+  readonly host: string;
+  readonly roundTrips: number;
+  readonly bytesSent: number;
+  readonly bytesReceived: number;
+}
+
 /** The result of a run. */
 export interface Closing {
   readonly result: 'succeeded' | 'failed' | 'refused' | 'cancelled';
   readonly stepsRun: number;
   /** Duration of the whole command, including the look at the machines. */
   readonly elapsedMs: number;
-  readonly traffic: readonly { readonly host: string; readonly roundTrips: number; readonly bytesSent: number; readonly bytesReceived: number }[];
+  /** Shown as a table, if it is given. */
+  readonly traffic?: readonly Traffic[] | undefined;
   readonly exitCode: number;
   /** Path of the journal. */
   readonly journal?: string | undefined;
@@ -16,21 +24,31 @@ export interface Closing {
   readonly again: string;
   /** Describes the state that was already reached, for a run without steps. */
   readonly goal: string;
+  /** Whether the first line also says if a run with steps has reached the goal. */
+  readonly namesResult?: boolean;
   /** The command that checks the cluster again. Given if the checks after the run found something. */
   readonly checkAgain?: string | undefined;
   /** The next things to do, one per line. */
   readonly next: readonly string[];
 }
 
-/** The last lines after a run: its cost, and the next things to do. Ends with a newline. */
+/** The last lines after a run: its result, and the next things to do. Ends with a newline. */
 export function renderClosing(closing: Closing, paint: Paint): string {
-  const { exitCode, stepsRun, traffic, journal, elapsedMs } = closing;
-  const head = exitCode === 0 && stepsRun === 0 ? `${paint.green('nothing to do')}: ${closing.goal}. ` : '';
+  const { traffic, journal, elapsedMs } = closing;
   const record = journal === undefined ? [] : [`journal: ${journal}`];
-  return `${[`${head}Total time: ${formatDuration(elapsedMs)}`, ...record, '', trafficTable(traffic, paint).trimEnd(), ...prefixed(nextLines(closing))].join('\n')}\n`;
+  const table = traffic === undefined ? [] : [trafficTable(traffic, paint).trimEnd()];
+  return `${[`${resultWords(closing, paint)}Total time: ${formatDuration(elapsedMs)}`, ...record, ...prefixed(table), ...prefixed(nextLines(closing))].join('\n')}\n`;
 }
 
-function trafficTable(traffic: Closing['traffic'], paint: Paint): string {
+function resultWords({ result, exitCode, stepsRun, goal, namesResult, checkAgain }: Closing, paint: Paint): string {
+  if (exitCode === 0 && stepsRun === 0) return `${paint.green('nothing to do')}: ${goal}. `;
+  if (namesResult !== true) return '';
+  if (exitCode === 0) return `${paint.green('done')}: ${goal}. `;
+  if (result === 'succeeded' && checkAgain !== undefined) return `${paint.red('not verified')}: all steps succeeded, but the checks did not pass. `;
+  return `${paint.red('not done')}: ${result === 'cancelled' ? 'the run was stopped' : 'see the problems above'}. `;
+}
+
+function trafficTable(traffic: readonly Traffic[], paint: Paint): string {
   const rows = traffic.map(({ host, roundTrips, bytesSent, bytesReceived }) => [host, String(roundTrips), kilobytes(bytesSent), kilobytes(bytesReceived)]);
   return renderTable(['host', 'round trips', 'sent', 'received'], rows, paint);
 }

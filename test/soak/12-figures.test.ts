@@ -8,7 +8,7 @@ import { FIGURES_LAB, SHARED_LAB, clearLab, raiseLab, writeClusterFile } from '.
 
 const round = (seconds: number): number => Math.round(seconds * 10) / 10;
 
-/** A line of the table at the end of apply: host, round trips, sent, received. */
+/** A line of the table of `apply --stats`: host, round trips, sent, received. */
 const TRAFFIC = /^((?:cp|w)-\d+) +(\d+) +([\d.]+ [kM]B) +([\d.]+ [kM]B)$/gm;
 
 function trafficIn(text: string): readonly object[] {
@@ -43,7 +43,7 @@ describe('figures of a deployment', () => {
   };
 
   it('apply from bare machines', async () => {
-    const { exitCode, stdout, stderr } = await take('apply', 'apply', '--yes', '--no-verify');
+    const { exitCode, stdout, stderr } = await take('apply', 'apply', '--yes', '--no-verify', '--stats');
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);
     figures['traffic'] = trafficIn(stdout);
     expect(figures['traffic']).toHaveLength(lab.controlPlanes + lab.workers);

@@ -1,7 +1,7 @@
 import { buildCommand } from '../help/build-command.ts';
 import type { AuditFlags } from './audit.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonAliases, commonFlags, takeOverFlag } from '../flags/flags.ts';
+import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import { parseAuditHost } from './parse-audit-host.ts';
 import { proposeRuleCodes } from '../completion/proposals.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
@@ -43,6 +43,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: only show the plan' },
       yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: do not ask before changing nodes' },
       takeOver: { ...takeOverFlag.takeOver, brief: `with --fix: ${takeOverFlag.takeOver.brief}` },
+      stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },
       ...sudoFlags,
       ...commonFlags,
     },

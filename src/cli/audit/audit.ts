@@ -52,7 +52,8 @@ function againOf({ host = [], file, identityFile, knownHosts, only = [], ...sudo
 }
 
 /** Rejects flags that need `--fix`. */
-function refuseFixFlags({ only, dryRun, yes, takeOver }: AuditFlags): void {
+function refuseFixFlags({ only, dryRun, yes, takeOver, stats }: AuditFlags): void {
+  if (stats === true) throw new AppError('usage', '--stats needs --fix', { hint: 'add --fix, or remove --stats' });
   if (only !== undefined || dryRun === true || yes === true || takeOver !== undefined)
     throw new AppError('usage', '--only, --dry-run, --yes and --take-over need --fix', { hint: 'add --fix, or remove them' });
 }

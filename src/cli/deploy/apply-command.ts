@@ -1,6 +1,6 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
 import type { ApplyFlags } from './apply.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import { proposeCheckCodes } from '../completion/proposals.ts';
@@ -28,6 +28,7 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...deadFlag,
       ...untilFlag,
       ...takeOverFlag,
+      ...statsFlag,
       ...verifyFlag,
       yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
     },

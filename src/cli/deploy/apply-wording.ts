@@ -39,6 +39,7 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
     },
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
     closing: ({ json, refused }, { verification }) => ({
+      namesResult: true,
       report: verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0 ? verification.report : undefined,
       ...(endOnTheWay(flags, json) ?? {
         goal,

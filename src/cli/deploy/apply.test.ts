@@ -47,11 +47,8 @@ it('shows the plan in short, what happens, what it took and what to do next', as
     started verify the cluster
     done    verify the cluster  0.0s
     succeeded: 2 steps in 1m 01s
-    Total time: TIME
+    done: the cluster matches the cluster file. Total time: TIME
     journal: /journals/1.jsonl
-
-    HOST  ROUND TRIPS  SENT    RECEIVED
-    cp-1  3            1.2 MB  5.6 kB
 
     next:
       kubewright kubeconfig -f prod.yaml --out kubeconfig
@@ -66,9 +63,6 @@ it('says that there is nothing to do, and asks nothing then', async () => {
   expect({ exitCode, asked }).toEqual({ exitCode: 0, asked: [] });
   expect(timeless(stdout)).toMatchInlineSnapshot(`
     "nothing to do: the cluster matches the cluster file. Total time: TIME
-
-    HOST  ROUND TRIPS  SENT    RECEIVED
-    cp-1  3            1.2 MB  5.6 kB
 
     next:
       kubewright verify
@@ -109,6 +103,22 @@ it.each([
   await runOnBench(['apply', '--yes', ...words], { verbs });
   expect(calls).toContain('apply');
   expect(calls).not.toContain('verify');
+});
+
+it('shows the traffic of each machine with --stats, before the next command', async () => {
+  const { stdout } = await runOnBench(['apply', '--yes', '--stats'], { verbs: plannedWorld().verbs });
+  expect(stdout).toContain('\n\nHOST  ROUND TRIPS  SENT    RECEIVED\ncp-1  3            1.2 MB  5.6 kB\n\nnext:\n');
+});
+
+const notReady = { code: 'node-ready', severity: 'error', node: 'cp-1', title: 'the node is not Ready', evidence: [], why: 'it takes no pods', fix: 'look at it' } as const;
+
+it.each([
+  ['not done: see the problems above', { carryOut: async () => ({ result: 'failed', exitCode: 6 }) as const }, 'Then continue with kubewright apply'],
+  ['not done: the run was stopped', { carryOut: async () => ({ result: 'cancelled', exitCode: 130 }) as const }, 'to continue, run kubewright apply'],
+  ['not verified: all steps succeeded, but the checks did not pass', { found: [notReady] }, 'then run kubewright verify'],
+] as const)('ends with "%s" and the next command', async (result, world, next) => {
+  const { stdout } = await runOnBench(['apply', '--yes'], { verbs: plannedWorld(world).verbs });
+  expect(stdout).toMatch(new RegExp(`\n${result}\\. Total time: .*\njournal: .*\n\nnext: .*${next}\n$`));
 });
 
 it('needs --yes where nobody can answer', async () => {

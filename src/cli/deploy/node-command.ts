@@ -2,7 +2,7 @@ import { buildRouteMap } from '@stricli/core';
 import { buildCommand } from '../help/build-command.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileAliases, fileFlag, sourceFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import type { Placed } from '../flags/parse-placed.ts';
@@ -25,6 +25,7 @@ const applyFlags = {
     brief: 'continue despite this warning, for all nodes or for one',
   },
   ...takeOverFlag,
+  ...statsFlag,
   ...verifyFlag,
   yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
 } as const;

@@ -1,6 +1,6 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, deadFlag, fileAliases, fileFlag, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, deadFlag, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import type { RecoverFlags } from './recover.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
@@ -24,6 +24,7 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
         brief: 'the cluster to recover, for runs without a question',
       },
       ...takeOverFlag,
+      ...statsFlag,
       yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow recover=CLUSTER' },
     },
     aliases: { ...fileAliases, y: 'yes' },

@@ -1,6 +1,6 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import type { RestoreFlags } from './restore.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
@@ -27,6 +27,7 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
       },
       dead: { ...deadFlag.dead, brief: 'this control plane of the old cluster, which is no longer in the file, will not come back' },
       ...takeOverFlag,
+      ...statsFlag,
       ...verifyFlag,
       yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow restore=CLUSTER' },
     },

@@ -61,6 +61,11 @@ export const takeOverFlag = {
   },
 } as const;
 
+/** For commands that change machines. */
+export const statsFlag = {
+  stats: { kind: 'boolean', optional: true, withNegated: false, brief: 'after the run, show round trips and bytes for each machine' },
+} as const;
+
 export interface DeadFlag {
   readonly dead?: readonly string[];
 }

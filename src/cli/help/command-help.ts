@@ -4,13 +4,13 @@ import { paintFor } from '../../render/paint.ts';
 import type { CliContext } from '../context.ts';
 import type { CommandParameters } from '../flags/flag-words.ts';
 import { argumentsOf, flagNotes, flagWords, usageWords } from '../flags/flag-words.ts';
-import { commonFlags, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 
 type HelpArguments = Parameters<Command<CliContext>['formatHelp']>[0];
 
 /** Flags that many commands share. They appear in the list of flags, but would make usage lines hard to read. */
-const OF_MANY: ReadonlySet<string> = new Set(Object.keys({ ...commonFlags, ...sudoFlags, ...takeOverFlag }));
+const OF_MANY: ReadonlySet<string> = new Set(Object.keys({ ...commonFlags, ...sudoFlags, ...takeOverFlag, ...statsFlag }));
 
 /** Data for the help of a command. */
 export interface Helped {

@@ -7,7 +7,7 @@ import type { RotateSaKeyFlags } from './certs-rotate-sa-key.ts';
 import type { CertsFlags } from './certs.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileAliases, fileFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 
@@ -37,6 +37,7 @@ const renew = buildCommand<RenewFlags, []>({
       ...commonFlags,
       dryRun: wish('only show the plan'),
       ...takeOverFlag,
+      ...statsFlag,
       ...verifyFlag,
       yes: wish('do not ask before changing nodes'),
     },

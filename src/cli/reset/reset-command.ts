@@ -1,6 +1,6 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileAliases, fileFlag, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import { parseConsent } from '../flags/parse-consent.ts';
 import type { ResetFlags } from './reset.ts';
 import { parseNamed } from '../flags/parse-placed.ts';
@@ -35,6 +35,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
           'reset=CLUSTER, or with --node reset=NODE: reset it; unreachable=NODE: continue without this machine; left-behind=NODE: continue although this node is not in the file; containers=NODE: also end containers of other software there',
       },
       ...takeOverFlag,
+      ...statsFlag,
       yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow reset=CLUSTER' },
     },
     aliases: { ...fileAliases, y: 'yes' },

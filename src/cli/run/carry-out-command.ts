@@ -7,7 +7,7 @@ import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import { renderPlan } from '../../render/plan.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import { commonFlags, fileFlag, fileWords, takeOverFlag } from '../flags/flags.ts';
+import { commonFlags, fileFlag, fileWords, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoFlags, sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from './carry-out.ts';
@@ -25,6 +25,7 @@ export const carryOutFlags = {
   ...commonFlags,
   dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
   ...takeOverFlag,
+  ...statsFlag,
   yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
 } as const;
 

@@ -33,7 +33,7 @@ export interface Wording<P> {
   /** For the error if nobody can be asked: the name of the command, and how to continue. */
   readonly unasked: (planned: P) => { readonly command: string; readonly hint: string };
   /** `report`: findings that precede the last lines. */
-  readonly closing: (planned: P, outcome: VerifiedOutcome) => Pick<Closing, 'goal' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
+  readonly closing: (planned: P, outcome: VerifiedOutcome) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
 }
 
 export interface Job<P extends RunnablePlan> {
@@ -87,14 +87,14 @@ function sayNotes<P extends RunnablePlan>({ terminal }: CliContext, planned: P, 
   for (const line of notes?.(planned) ?? []) say(terminal, line);
 }
 
-function showEnd<P>(context: CliContext, { purpose, startedMs }: Invocation, end: OperationEnd<P>, { again, closing }: Wording<P>): VerifiedOutcome | undefined {
+function showEnd<P>(context: CliContext, { purpose, stats, startedMs }: Invocation, end: OperationEnd<P>, { again, closing }: Wording<P>): VerifiedOutcome | undefined {
   const { terminal } = context;
   if (end.kind === 'declined') return end.reached === undefined ? leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined) : leaveAt(context, end.reached);
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
     if (report !== undefined) show(terminal, report, renderReport);
-    show(terminal, { ...outcome, ...words, again, elapsedMs: Date.now() - startedMs }, renderClosing);
+    show(terminal, { ...outcome, ...words, again, traffic: stats ? outcome.traffic : undefined, elapsedMs: Date.now() - startedMs }, renderClosing);
   }
   exitWith(context, outcome.exitCode);
   return outcome;

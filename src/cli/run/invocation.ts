@@ -10,10 +10,11 @@ import { exitWith } from '../context.ts';
 import type { TakeOverFlag } from '../flags/flags.ts';
 import { show } from '../terminal.ts';
 
-/** Flags that decide whether a plan runs. */
+/** Flags of commands that run a plan. */
 export interface RunFlags extends TakeOverFlag {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
+  readonly stats?: boolean;
   readonly allow?: readonly Consent[];
 }
 
@@ -22,6 +23,8 @@ export interface Invocation {
   readonly purpose: Purpose;
   /** Whether the user has agreed in advance. */
   readonly yes: boolean;
+  /** Whether the last lines show the traffic of each machine. */
+  readonly stats: boolean;
   readonly startedMs: number;
 }
 
@@ -30,10 +33,10 @@ export interface Invocation {
  * Throws `usage` if no one can answer.
  */
 export async function invocationOf(context: CliContext, flags: RunFlags): Promise<Invocation | undefined> {
-  const { takeOver, yes = false, dryRun = false, allow = [] } = flags;
+  const { takeOver, yes = false, dryRun = false, stats = false, allow = [] } = flags;
   if (dryRun) refuseTakeOver(flags, '--dry-run');
   if (takeOver !== undefined && !yes && !(await isTakeOverAgreed(context, takeOver))) return leaveAll(context);
-  return { purpose: dryRun ? PREVIEW : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver }, yes, startedMs: Date.now() };
+  return { purpose: dryRun ? PREVIEW : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver }, yes, stats, startedMs: Date.now() };
 }
 
 /** Throws `usage` if `--take-over` is given together with this flag, which prevents all changes. */
