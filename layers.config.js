@@ -35,6 +35,8 @@ export const layers = {
   // Commands pass the results of `app/` to `render/`.
   // shell: quoting, for commands in messages.
   cli: ['contract', 'app', 'render', 'shell'],
+  // The API for programs. spec: the type of a cluster file.
+  library: ['contract', 'spec', 'app'],
   // A simulated world for tests and measurements. It is not part of the product.
   sim: ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'hosts', 'artifacts', 'app'],
   main: everything,

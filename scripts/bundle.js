@@ -7,13 +7,13 @@ const REQUIRE = "import { createRequire as createRequireOfBundle } from 'node:mo
 
 /**
  * Bundles `src/main/cli.ts` into `outDir`. The result is a small entry chunk `cli.js`, and a chunk for each part that is loaded when it is needed.
- * With `packages: 'external'`, Node loads the npm packages at run time, as in the published package. With `'bundle'`, they are part of the bundle, which starts faster.
+ * With `packages: 'external'`, Node loads the npm packages at run time, as in the published package, which also has the entry `library.js`. With `'bundle'`, they are part of the bundle, which starts faster.
  * @param {{ readonly root: string, readonly outDir: string, readonly packages: 'external' | 'bundle' }} options
  */
 export async function bundle({ root, outDir, packages }) {
   const result = await build({
     absWorkingDir: root,
-    entryPoints: { cli: join(root, 'src/main/cli.ts') },
+    entryPoints: { cli: join(root, 'src/main/cli.ts'), ...(packages === 'external' && { library: join(root, 'src/main/library.ts') }) },
     outdir: outDir,
     bundle: true,
     splitting: true,
@@ -39,6 +39,8 @@ export async function buildPublished(root) {
   rmSync(outDir, { recursive: true, force: true });
   const metafile = await bundle({ root, outDir, packages: 'external' });
   addShebang(join(outDir, 'cli.js'));
+  // Loaded only here, because the compiler is slow to load and `bundle` also runs before commands.
+  (await import('./declarations.js')).writeDeclarations(root, join(outDir, 'types'));
   return metafile;
 }
 

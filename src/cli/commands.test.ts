@@ -10,7 +10,7 @@ import { reportJson } from '../contract/report.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runOnBench } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
-import type { Verbs } from './verbs.ts';
+import type { Verbs } from '../app/verbs.ts';
 
 describe('plan', () => {
   it('shows a summary, all of the plan with --details, and gives it as it is', async () => {

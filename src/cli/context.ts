@@ -1,6 +1,6 @@
 import type { CommandContext, StricliProcess } from '@stricli/core';
 import type { Terminal } from './terminal.ts';
-import type { Verbs } from './verbs.ts';
+import type { Verbs } from '../app/verbs.ts';
 
 /** Requests from a user or a supervisor to stop the command. */
 export interface Interruption {

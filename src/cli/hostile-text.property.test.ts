@@ -10,7 +10,7 @@ import { sha256 } from '../util/sha256.ts';
 import type { CliRun } from './testing/cli-bench.ts';
 import { runOnBench } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
-import type { Verbs } from './verbs.ts';
+import type { Verbs } from '../app/verbs.ts';
 
 /** Texts that nodes may send in place of words. They move the cursor, hide text, reverse its direction, and start new lines. */
 const pieces = [

@@ -7,11 +7,12 @@ import { buildCli } from './application.ts';
 import { completionLines } from './completion/complete.ts';
 import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
 import type { CliContext, Interruption } from './context.ts';
-import { combined, toAppError } from './failures/failure.ts';
+import { combined } from './failures/combined.ts';
+import { toAppError } from '../app/flow/to-app-error.ts';
 import type { Streams, Terminal } from './terminal.ts';
 import { fitted, terminalOf, withSpacedOutput } from './terminal.ts';
 import { unknownCommand, usageError } from './failures/usage-error.ts';
-import type { Verbs } from './verbs.ts';
+import type { Verbs } from '../app/verbs.ts';
 
 /** Everything that the composition root, or a test, provides. */
 export interface CliSurroundings {

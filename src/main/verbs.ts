@@ -1,4 +1,4 @@
-import type { Verbs } from '../cli/verbs.ts';
+import type { Verbs } from '../app/verbs.ts';
 
 /** The code of each command. */
 export const verbs: Verbs = {

@@ -249,6 +249,8 @@ export const clusterFileSchema = z.strictObject({
   spec,
 });
 
+/** A cluster file as its author writes it. */
+export type ClusterFileInput = z.input<typeof clusterFileSchema>;
 /** A valid cluster file with its defaults filled in. */
 export type ClusterFile = z.output<typeof clusterFileSchema>;
 export type NodeEntry = ClusterFile['spec']['nodes'][number];

@@ -4,7 +4,7 @@ import * as editedFile from '../../src/app/files/save-edited-file.ts';
 import type { Reach } from '../../src/app/look/look-at-leaving.ts';
 import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
 import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
-import type { Verbs } from '../../src/cli/verbs.ts';
+import type { Verbs } from '../../src/app/verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
 import { laneId } from '../../src/plan/plan.ts';
 import { madeFor } from '../../src/sim/deployment.ts';

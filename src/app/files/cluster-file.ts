@@ -57,6 +57,8 @@ export interface ClusterFileOptions {
   readonly isDialled?: boolean;
   /** Edits of the text, made before it is checked. */
   readonly edits?: readonly NodeEdit[];
+  /** Used in place of the contents of the file, which need not exist. */
+  readonly text?: string;
 }
 
 /**
@@ -66,9 +68,9 @@ export interface ClusterFileOptions {
 export async function readClusterFile(
   path: string = DEFAULT_PATH,
   signal: AbortSignal = NEVER,
-  { secrets = false, isDialled = false, edits = [] }: ClusterFileOptions = {},
+  { secrets = false, isDialled = false, edits = [], text }: ClusterFileOptions = {},
 ): Promise<LoadedCluster> {
-  const before = await readText(path, signal);
+  const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
   const result = loadCluster(after, path, { minors, home: homedir(), ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { BundleChoice } from '../../app/artifacts/bundle-artifacts.ts';
 import { artifactBundleJson, artifactBundleSchema } from '../../contract/artifact-bundle.ts';
-import { parseSource, sourceWords } from '../flags/parse-source.ts';
+import { parseSource, sourceWords } from '../../app/artifacts/source-words.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 function bundling(): { readonly asked: BundleChoice[]; readonly verbs: Partial<Verbs> } {
   const asked: BundleChoice[] = [];

@@ -3,7 +3,7 @@ import type { LockChoice } from '../../app/artifacts/lock-artifacts.ts';
 import { artifactLockJson, artifactLockSchema } from '../../contract/artifact-lock.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const lock = artifactLockJson({ kubernetes: '1.36.3', architecture: 'amd64', source: 'go', artifacts: [{ name: 'runc', version: '1.4.3', sha256: 'a'.repeat(64) }] });
 const newLock = { path: '/c/cluster.lock', lock };

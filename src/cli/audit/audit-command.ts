@@ -2,7 +2,7 @@ import { buildCommand } from '../help/build-command.ts';
 import type { AuditFlags } from './audit.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../flags/flags.ts';
-import { parseAuditHost } from './parse-audit-host.ts';
+import { parseAuditHost } from '../../app/audit/parse-audit-host.ts';
 import { proposeRuleCodes } from '../completion/proposals.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 

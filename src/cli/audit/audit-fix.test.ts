@@ -5,7 +5,7 @@ import type { ReportJson } from '../../contract/report.ts';
 import { auditReportJson } from '../../contract/report.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const finding = { code: 'shared-advertise-address', severity: 'error' as const, title: 't', evidence: ['e'], why: 'w', fix: 'f' };
 

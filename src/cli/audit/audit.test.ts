@@ -4,10 +4,10 @@ import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
 import { auditReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ruleJson, ruleSchema } from '../../contract/rule.ts';
-import { parseAuditHost } from './parse-audit-host.ts';
+import { parseAuditHost } from '../../app/audit/parse-audit-host.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const [FOLDER, FILE] = [import.meta.dirname, import.meta.filename];
 const finding = (severity: ReportSeverity) => ({ code: 'x', severity, title: 't', evidence: ['e'], why: 'w', fix: 'f' });

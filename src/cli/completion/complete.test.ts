@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { labListJson } from '../../contract/lab-list.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const machine = (lab: string, name: string) => ({ lab, name, address: '10.88.0.11', pid: null, state: 'stopped' }) as const;
 const machines = labListJson([machine('demo', 'cp-1'), machine('demo', 'w-1'), machine('two', 'cp-1')]);

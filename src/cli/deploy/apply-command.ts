@@ -2,7 +2,7 @@ import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
 import type { ApplyFlags } from './apply.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import { proposeCheckCodes } from '../completion/proposals.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 

@@ -9,7 +9,7 @@ import { renderSummary } from '../../render/summary.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Consent } from '../../app/consents/consents.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
-import { consentWords } from '../flags/parse-consent.ts';
+import { consentWords } from '../flags/allow-words.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
 import type { DeployFlags } from './with-deployment.ts';

@@ -3,7 +3,7 @@ import type * as OpenAudit from '../../app/audit/open-audit.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const WARNING = 'cluster.yaml:7:3: warning: there are 2 control planes [control-planes-even]';
 const refuse = (): never => {

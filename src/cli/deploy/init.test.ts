@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { newClusterFile } from '../../app/files/init-cluster-file.ts';
 import type { NewestRelease } from '../../app/releases/available-releases.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 interface Written {
   readonly path: string;

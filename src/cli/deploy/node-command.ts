@@ -4,7 +4,7 @@ import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import type { Placed } from '../flags/parse-placed.ts';
 import { parsePlaced } from '../flags/parse-placed.ts';
 import { proposeCheckCodes, proposeNodeNames } from '../completion/proposals.ts';

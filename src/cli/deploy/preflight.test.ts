@@ -7,7 +7,7 @@ import { judgedReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const swap: FindingJson = { code: 'swap-on', severity: 'warning', node: 'w-1', title: 'swap is on', evidence: ['/proc/swaps lists a device'], why: 'slow', fix: 'swapoff -a' };
 const report = judgedReportJson([swap], [{ node: 'w-1', what: 'product_uuid', why: 'in a container' }], false);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { backupCheckJson, backupJson, snapshotListJson } from '../../contract/backup.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const facts = {
   cluster: 'demo',

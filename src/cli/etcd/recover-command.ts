@@ -1,7 +1,7 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import type { RecoverFlags } from './recover.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 

@@ -4,7 +4,7 @@ import type { PlannedRecovery, RecoveryContext } from '../../app/etcd/plan-recov
 import { planJson } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 const survival = { survivor: { name: 'cp-1' }, others: ['cp-4'], lost: ['cp-2', 'cp-3'] };

@@ -1,7 +1,7 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import type { RestoreFlags } from './restore.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 

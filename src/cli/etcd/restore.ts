@@ -5,7 +5,7 @@ import type { ApplyFlags } from '../deploy/apply.ts';
 import { applyWording } from '../deploy/apply-wording.ts';
 import { withDeployment } from '../deploy/with-deployment.ts';
 import type { CliContext } from '../context.ts';
-import { consentWords } from '../flags/parse-consent.ts';
+import { consentWords } from '../flags/allow-words.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import { say } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';

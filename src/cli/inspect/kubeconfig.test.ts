@@ -3,7 +3,7 @@ import type { MergeResult } from '../../app/kubeconfigs/merge-kubeconfig.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const entries = {
   name: 'demo',

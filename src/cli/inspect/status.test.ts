@@ -3,7 +3,7 @@ import type { StatusJson } from '../../contract/status.ts';
 import { statusJson } from '../../contract/status.ts';
 import { runOnBench, undisturbed } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const seen = statusJson({
   ...{ cluster: 'demo', time: '2026-06-01T00:00:00.000Z', kubernetes: 'v1.36.3', via: 'cp-1', nodes: [], etcd: [], lastRun: null, locks: [], working: [], unknown: [] },

@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { ErrorCode } from '../../errors/codes.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const available: AvailableReleases = { versions: ['1.37.3'], isComplete: true, failures: ['source upstream did not answer: it is off'] };
 

@@ -8,7 +8,7 @@ import type { CertsFlags } from './certs.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 
 /** A flag without a value. */

@@ -4,7 +4,7 @@ import type { PlannedCaRotation } from '../../app/keys/plan-ca-rotation.ts';
 import { planJson } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 

@@ -4,7 +4,7 @@ import type { PlannedSaKeyRotation } from '../../app/keys/plan-sa-key-rotation.t
 import { planJson } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 const ALLOWED = ['--yes', '--allow', 'rotate-sa-key=demo'];

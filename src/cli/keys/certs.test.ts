@@ -4,7 +4,7 @@ import { certificateListJson } from '../../contract/certificate-list.ts';
 import { planJson, planSchema } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const seen = certificateListJson({
   cluster: 'demo',

@@ -6,7 +6,7 @@ import { planJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 function rotating(refusal?: AppError): { readonly verbs: Partial<Verbs>; readonly log: unknown[] } {
   const log: unknown[] = [];

@@ -1,7 +1,7 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
-import { parseConsent } from '../flags/parse-consent.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
 import type { ResetFlags } from './reset.ts';
 import { parseNamed } from '../flags/parse-placed.ts';
 import { proposeNodeNames } from '../completion/proposals.ts';

@@ -4,7 +4,7 @@ import type { PlannedReset, ResetContext } from '../../app/reset/plan-cluster-re
 import { planJson } from '../../contract/plan.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../testing/planned-cluster.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 interface World {
   readonly steps?: typeof twoSteps;

@@ -4,7 +4,7 @@ import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import { fileWords } from '../flags/flags.ts';
-import { consentWords } from '../flags/parse-consent.ts';
+import { consentWords } from '../flags/allow-words.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import type { NamedMachine } from '../flags/parse-placed.ts';

@@ -1,6 +1,6 @@
 import type { Interruption } from '../context.ts';
 import { runCli } from '../run-cli.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 /** The result and the output of a command line that ran in this process. */
 export interface CliRun {

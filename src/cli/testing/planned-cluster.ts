@@ -5,7 +5,7 @@ import type { PlanJson, PlanStepJson } from '../../contract/plan.ts';
 import { planJson } from '../../contract/plan.ts';
 import type { FindingJson } from '../../contract/report.ts';
 import { reportJson } from '../../contract/report.ts';
-import type { Verbs } from '../verbs.ts';
+import type { Verbs } from '../../app/verbs.ts';
 
 const step = (lane: string, title: string) => ({
   id: `${lane}/${title.replaceAll(' ', '-')}`,

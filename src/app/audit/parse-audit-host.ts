@@ -1,4 +1,4 @@
-import type { AuditHost } from '../../app/audit/open-audit.ts';
+import type { AuditHost } from './open-audit.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 const HOST = /^(?:(?<user>[A-Za-z0-9_][A-Za-z0-9_.-]*)@)?(?:\[(?<bracketed>[0-9a-fA-F:.]+)\]|(?<plain>[A-Za-z0-9][A-Za-z0-9.:-]*))$/;

@@ -25,9 +25,3 @@ function defect(error: unknown): AppError {
   const lines = (error instanceof Error ? (error.stack ?? error.message) : String(error)).split('\n');
   return new AppError('internal', error instanceof Error ? error.message : String(error), { details: lines, cause: error });
 }
-
-/** Combines several problems of one command line into one error. */
-export function combined([first, ...others]: readonly [AppError, ...AppError[]]): AppError {
-  if (others.length === 0) return first;
-  return new AppError(first.code, first.message, { hint: first.hint, details: [...first.details, ...others.map(({ message }) => message)], cause: first });
-}

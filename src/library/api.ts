@@ -1,0 +1,102 @@
+// The package's declarations are made from this file and its imports. It must therefore not import `app`.
+import type { EventJson } from '../contract/event.ts';
+import type { PlanJson } from '../contract/plan.ts';
+import type { ReportJson } from '../contract/report.ts';
+import type { StatusJson } from '../contract/status.ts';
+import type { AppError } from '../errors/app-error.ts';
+import type { ClusterFileInput } from '../spec/schema.ts';
+
+/** The contents of a cluster file as an object. */
+export type ClusterDefinition = ClusterFileInput;
+/** The value that `plan -o json` prints. */
+export type Plan = PlanJson;
+/** One line of `apply -o json`. */
+export type RunEvent = EventJson;
+/** The value that `status -o json` prints. */
+export type Status = StatusJson;
+/** The value that `verify -o json` and `audit -o json` print. */
+export type Report = ReportJson;
+
+/** A valid cluster file. It is plain data and holds no connection. */
+export interface Cluster {
+  readonly name: string;
+  /** Absolute, or `-` for a definition without a path. */
+  readonly path: string;
+  /** The file as YAML. */
+  readonly text: string;
+  /** Valid but unwise settings, one line each. */
+  readonly warnings: readonly string[];
+}
+
+export interface DefineOptions {
+  /** Where the file would be. Relative paths start there, and `cluster.lock` is kept there. Default: the working directory, and no lock. */
+  readonly path?: string | undefined;
+}
+
+export interface Options {
+  /** Stops the call. `apply` starts no new step, and waits for running ones. */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the lines that the command line prints to stderr. They may contain text from nodes. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** Only users other than root need it. */
+  readonly sudoPassword?: string | undefined;
+}
+
+export interface PlanOptions extends Options {
+  /** Where programs and images come from. Default: kubewright chooses. */
+  readonly source?: 'go' | 'upstream' | `bundle:${string}` | undefined;
+  /** Nodes that are no longer in the file and will not come back. */
+  readonly dead?: readonly string[] | undefined;
+  /** The only worker that an upgrade changes. */
+  readonly until?: string | undefined;
+}
+
+/** A step that is not in the plan, mostly because its node is unreachable. */
+export interface SkippedStep {
+  readonly step: string;
+  readonly node: string | undefined;
+  readonly why: string;
+}
+
+export interface PlanResult {
+  readonly plan: Plan;
+  /** If there are any, the plan covers only a part of the cluster. */
+  readonly skipped: readonly SkippedStep[];
+}
+
+export interface ApplyOptions extends PlanOptions {
+  /** Values of `--allow`, such as `remove=w-3`. A plan lists those that it needs in its field `allow`. */
+  readonly allow?: readonly string[] | undefined;
+  /** Rejects steps that this plan does not contain. */
+  readonly reviewed?: Plan | undefined;
+  /** Asked before each plan with steps runs. Default: every plan runs. */
+  readonly confirm?: ((plan: Plan) => boolean | Promise<boolean>) | undefined;
+  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  /** Whether the checks of `verify` follow a run that changed something. Default: true. */
+  readonly verify?: boolean | undefined;
+}
+
+/** An upgrade over several minor versions has a plan for each. The result is that of the last one. */
+export interface ApplyResult extends PlanResult {
+  /** Whether all steps succeeded, none was skipped, and the checks passed. */
+  readonly ok: boolean;
+  /** `declined`: `confirm` returned false. */
+  readonly result: 'succeeded' | 'failed' | 'refused' | 'cancelled' | 'declined';
+  /** The exit code that the command would have. */
+  readonly exitCode: number;
+  readonly stepsRun: number;
+  /** `step` is undefined for an error of the whole run, such as a lost lock. */
+  readonly failures: readonly { readonly step: string | undefined; readonly error: AppError }[];
+  /** Undefined if the checks did not run. */
+  readonly verification: Report | undefined;
+  /** Path of the run's journal. */
+  readonly journal: string | undefined;
+}
+
+/** Machines of any cluster that kubeadm made. One is enough, because the audit finds the others. */
+export interface AuditHosts {
+  /** Default user: root. */
+  readonly hosts: readonly { readonly address: string; readonly user?: string | undefined }[];
+  readonly identityFile?: string | undefined;
+  readonly knownHostsFile?: string | undefined;
+}

@@ -1,0 +1,44 @@
+import { resolve } from 'node:path';
+import { parseAuditHost } from '../app/audit/parse-audit-host.ts';
+import { checkAccessFiles } from '../app/audit/check-access.ts';
+import type { OpenAudit } from '../app/audit/open-audit.ts';
+import type { Verbs } from '../app/verbs.ts';
+import { AppError } from '../errors/app-error.ts';
+import type { AuditHosts, Cluster, Options, Report, Status } from './api.ts';
+import type { Call } from './call.ts';
+import { call } from './call.ts';
+import { openCluster } from './clusters.ts';
+
+export function status(verbs: Verbs, cluster: Cluster, options: Options = {}): Promise<Status> {
+  return call(options, async (running) => {
+    await using open = await openCluster(verbs, cluster, running, 'look');
+    return await (await verbs.status()).clusterStatus({ cluster: open.loaded.cluster, fleet: open.fleet, reach: open.reach, signal: running.signal });
+  });
+}
+
+export function verify(verbs: Verbs, cluster: Cluster, options: Options = {}): Promise<Report> {
+  return call(options, async (running) => {
+    await using open = await openCluster(verbs, cluster, running, 'look');
+    return await (await verbs.verify()).verifyCluster({ cluster: open.loaded.cluster, fleet: open.fleet, signal: running.signal, onProgress: running.onProgress });
+  });
+}
+
+export function audit(verbs: Verbs, target: Cluster | AuditHosts, options: Options = {}): Promise<Report> {
+  return call(options, async (running) => {
+    await using open = await ('hosts' in target ? openHosts(verbs, target, running) : openMachinesOf(verbs, target, running));
+    return await (await verbs.audit()).auditCluster({ reach: open.reach, signal: running.signal, onProgress: running.onProgress });
+  });
+}
+
+async function openHosts(verbs: Verbs, { hosts, identityFile, knownHostsFile }: AuditHosts, { hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
+  if (hosts.length === 0) throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
+  const named = hosts.map(({ user = 'root', address }) => parseAuditHost(`${user}@${address}`));
+  const access = { ...(identityFile !== undefined && { identityFile: resolve(identityFile) }), ...(knownHostsFile !== undefined && { knownHostsFile: resolve(knownHostsFile) }) };
+  checkAccessFiles(access);
+  return (await verbs.audit()).openAuditHosts(named, { ...access, sudoPassword }, hardSignal);
+}
+
+async function openMachinesOf(verbs: Verbs, { path, text }: Cluster, { signal, hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
+  const { cluster } = await (await verbs.clusterFile()).readClusterFile(path, signal, { text, isDialled: true });
+  return (await verbs.audit()).openAuditCluster(cluster, { sudoPassword }, hardSignal);
+}
