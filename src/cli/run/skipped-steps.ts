@@ -3,19 +3,23 @@ import { nameRanges } from '../../util/name-ranges.ts';
 import type { Terminal } from '../terminal.ts';
 import { say } from '../terminal.ts';
 
-/** Reports steps that are not in the plan, because facts that they need were not seen. Steps that several nodes lack for the same reason are reported once. */
+/** Reports steps that are not in the plan, because facts that they need were not seen. */
 export function sayRefused(terminal: Terminal, refused: RunnablePlan['refused']): void {
+  for (const line of refusedLines(refused)) say(terminal, line, 'skipped');
+}
+
+/** Steps that several nodes lack for the same reason share a line. */
+export function refusedLines(refused: RunnablePlan['refused']): readonly string[] {
   const groups = new Map<string, RunnablePlan['refused'][number][]>();
   for (const step of refused.filter(({ isImplied }) => isImplied !== true)) {
     const key = JSON.stringify([withoutNode(step, step.id), withoutNode(step, step.why)]);
     groups.set(key, [...(groups.get(key) ?? []), step]);
   }
-  for (const [first, ...others] of groups.values()) {
-    if (first === undefined) continue;
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
     const nodes = [first, ...others].flatMap(({ lane }) => lane ?? []);
-    const line = others.length === 0 ? `${first.id}: ${first.why}` : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
-    say(terminal, line, 'skipped');
-  }
+    return others.length === 0 ? `${first.id}: ${first.why}` : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
+  });
 }
 
 /** `prepare` for `w-1/prepare`. */
