@@ -30,6 +30,15 @@ spec:
     # identityFile: ~/.ssh/id_ed25519
     # knownHostsFile: ~/.ssh/known_hosts
 
+  # Changes that kubewright may make to the machines. The default of the first four is keep.
+  # machines:
+  #   swap: disable
+  #   selinux: label
+  #   kernelModules: install
+  #   firewall: open
+  #   nodeNetworks: [10.0.0.0/24]
+  #   apiClients: [192.0.2.0/24]
+
   # Names for the certificates of the API servers, and flags for all control planes. Flags of one control plane are under its node.
   # controlPlane:
   #   certSANs: [k8s.example.com]

@@ -8,8 +8,8 @@ const FILES: Readonly<Record<string, string>> = {
   'src/planners/join.ts': "import { quorum } from '../model/quorum.ts';\nimport './cycle.ts';",
   'src/planners/cycle.ts': "import './join.ts';",
   'src/planners/join.test.ts': "import { join } from './join.ts';",
-  'src/cli/apply.ts': "export const load = () => import('../planners/join.ts');",
-  'src/cli/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
+  'src/cli/deploy/apply.ts': "export const load = () => import('../planners/join.ts');",
+  'src/cli/deploy/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
   'src/cli/testing/recorded/plan.json': '',
   'test/soak/19-nodes.test.ts': "import '../../src/model/quorum.ts';",
   'test/docs/references.test.ts': '',
@@ -17,14 +17,14 @@ const FILES: Readonly<Record<string, string>> = {
 const affected = (...changed: readonly string[]) => affectedTests(changed, Object.keys(FILES), (path) => FILES[path]!);
 
 it('follows imports outwards, also lazy ones, but not imports of types, and needs no lab', () => {
-  expect(affected('src/model/quorum.ts')).toEqual([['src/model/quorum.test.ts'], ['src/planners/join.test.ts'], ['src/cli/apply.test.ts']]);
+  expect(affected('src/model/quorum.ts')).toEqual([['src/model/quorum.test.ts'], ['src/planners/join.test.ts'], ['src/cli/deploy/apply.test.ts']]);
 });
 
 it.each([
   ['a test', 'src/model/types.test.ts', ['src/model/types.test.ts']],
   ['a page', 'docs/backup.md', ['test/docs/references.test.ts']],
-  ['a recorded file', 'src/cli/testing/recorded/plan.json', ['src/cli/apply.test.ts']],
-  ['a deleted file', 'src/cli/gone.ts', ['src/cli/apply.test.ts']],
+  ['a recorded file', 'src/cli/testing/recorded/plan.json', ['src/cli/deploy/apply.test.ts']],
+  ['a deleted file', 'src/cli/gone.ts', ['src/cli/deploy/apply.test.ts']],
   ['a deleted test', 'src/cli/gone-too.test.ts', []],
   ['a file that no test reads', 'LICENSE', []],
 ])('finds the tests of %s', (_what, path, tests) => expect(affected(path).flat()).toEqual(tests));

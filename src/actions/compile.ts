@@ -9,6 +9,7 @@ import type { Action } from './action.ts';
 import { DRIFTED_EXIT, inputName } from './kind.ts';
 import { FETCH_SHELL } from './fetch-shell.ts';
 import { kindOf } from './kinds.ts';
+import { LABEL_SHELL } from '../shell/machine-shell.ts';
 
 /**
  * Shell functions for all scripts:
@@ -35,6 +36,7 @@ kw_expect() {
 }
 ${LEDGER_SHELL}
 ${FETCH_SHELL}
+${LABEL_SHELL}
 kw_put() {
   kw_hash "$KW_IN/new"; kw_ledger "$1" file "$kw_hashed"
   kw_mkdir "\${1%/*}"
@@ -51,13 +53,14 @@ kw_replace() {
   if [ -e "$beside" ] || [ -L "$beside" ]; then rm -f "$beside"; fi
   (umask 077; exec cp "$KW_IN/new" "$beside")
   chown "\${3:-root:root}" "$beside"; chmod "$2" "$beside"
-  mv -fT "$beside" "$1"; rm -f "$KW_IN/new"
+  mv -fT "$beside" "$1"; kw_label "$1"; rm -f "$KW_IN/new"
 }
 kw_program() {
   kw_ledger "$4" program "$2"
   kw_mkdir "\${3%/*}"; kw_mkdir "\${4%/*}"
   if [ -f "$1" ]; then chmod 0755 "$1"; chown root:root "$1"; mv -f "$1" "$3"; fi
   [ -f "$3" ] || { printf '%s is neither uploaded nor in the store\\n' "$4"; exit 1; }
+  kw_label "$3"
   if [ ! -e "$4" ] && [ ! -L "$4" ]; then ln -s "$3" "$4"; return; fi
   readlink "$4" > "$KW_IN/was-\${4##*/}" || :
   ln -sfn "$3" "$4.kubewright-new"; mv -fT "$4.kubewright-new" "$4"

@@ -78,6 +78,9 @@ import { unitKind } from './kinds/unit.ts';
 import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { workloadRestartedKind } from './kinds/workload-restarted.ts';
 import { workloadVariablesAbsentKind } from './kinds/workload-variables-absent.ts';
+import { firewallRulesKind } from './kinds/firewall-rules.ts';
+import { selinuxKind } from './kinds/selinux.ts';
+import { swapOffKind } from './kinds/swap-off.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -112,6 +115,7 @@ export const registry = {
   'etcd-handed-over': etcdHandedOverKind,
   'etcd-restored': etcdRestoredKind,
   file: fileKind,
+  'firewall-rules': firewallRulesKind,
   'given-back': givenBackKind,
   images: imagesKind,
   'kubeadm-addon': kubeadmAddonKind,
@@ -165,6 +169,8 @@ export const registry = {
   'serving-names': servingNamesKind,
   'shared-entry': sharedEntryKind,
   'static-pod': staticPodKind,
+  selinux: selinuxKind,
+  'swap-off': swapOffKind,
   sysctl: sysctlKind,
   'token-create': tokenCreateKind,
   'token-generate': tokenGenerateKind,

@@ -8,8 +8,9 @@ describe('a distribution', () => {
   it.each<readonly [string, ReturnType<typeof os>, Support]>([
     ['Debian 12', os('debian', '12'), 'tried'],
     ['Debian 13', os('debian', '13'), 'tried'],
-    ['Ubuntu 22.04', os('ubuntu', '22.04', 'debian'), 'recorded'],
-    ['Ubuntu 24.04', os('ubuntu', '24.04', 'debian'), 'recorded'],
+    ['Ubuntu 22.04', os('ubuntu', '22.04', 'debian'), 'imitated'],
+    ['Ubuntu 24.04', os('ubuntu', '24.04', 'debian'), 'imitated'],
+    ['Ubuntu 26.04', os('ubuntu', '26.04', 'debian'), 'imitated'],
     ['RHEL 9', os('rhel', '9.4', 'fedora'), 'recorded'],
     ['Rocky Linux 9', os('rocky', '9.4', 'rhel', 'centos', 'fedora'), 'recorded'],
     ['AlmaLinux 9', os('almalinux', '9.10', 'rhel', 'centos', 'fedora'), 'recorded'],
@@ -17,7 +18,7 @@ describe('a distribution', () => {
     ['a newer Debian', os('debian', '14'), 'untried'],
     ['a Debian that is no release yet', os('debian', ''), 'untried'],
     ['a Ubuntu between two that are known', os('ubuntu', '23.10', 'debian'), 'untried'],
-    ['RHEL 10', os('rhel', '10.0', 'centos', 'fedora'), 'untried'],
+    ['RHEL 10', os('rhel', '10.0', 'centos', 'fedora'), 'recorded'],
     ['a relative of Ubuntu', os('linuxmint', '22', 'ubuntu', 'debian'), 'untried'],
     ['Fedora', os('fedora', '41'), 'untried'],
     ['an older Debian', os('debian', '11'), 'unsupported'],
@@ -38,10 +39,12 @@ describe('a distribution', () => {
 });
 
 it('names the tested and the untested distributions', () =>
-  expect(supportedWords).toBe('Debian 12 and 13. Untested: Ubuntu 22.04 and 24.04, RHEL 9, Rocky Linux 9, AlmaLinux 9 and CentOS Stream 9'));
+  expect(supportedWords).toBe('Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04. Untested: RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10'));
 
 it('names haproxy, socat and openssl in every family: other parts ask for them by these names', () => {
   for (const release of [os('debian', '12'), os('ubuntu', '24.04'), os('rocky', '9.4')])
     expect(familyOf(release)?.hostPackages).toEqual(expect.arrayContaining(['haproxy', 'openssl', 'socat']));
   expect(new Set(everyHostPackage).size).toBe(everyHostPackage.length);
 });
+
+it('installs Perl where it is not essential, because recover needs it', () => expect(familyOf(os('rocky', '10.0'))?.hostPackages).toContain('perl-interpreter'));

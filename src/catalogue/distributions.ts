@@ -16,16 +16,20 @@ export interface DistributionFamily {
   readonly hostPackages: readonly string[];
   /** Releases on which kubewright has made clusters. */
   readonly tried: readonly string[];
+  /** Releases whose traits lab machines imitate with Debian's packages. Clusters were made on the imitation, not on the release itself. */
+  readonly imitated: readonly string[];
   /** Releases known only from recorded names, paths and program output. No cluster was made on them. */
   readonly recorded: readonly string[];
   /** Returns the part of VERSION_ID that names a release. */
   readonly releaseOf: (osVersion: string) => string;
   /** The same releases, for messages. */
-  readonly words: { readonly tried?: string; readonly recorded?: string };
+  readonly words: { readonly tried?: string; readonly imitated?: string; readonly recorded?: string };
   /** The file that sets KUBELET_EXTRA_ARGS in the packages of the Kubernetes project. */
   readonly kubeletEnvironment: string;
   /** Matches kernels that the distribution maintains longer than kernel.org does. */
   readonly ownKernel?: RegExp;
+  /** The package with the modules that small installations of this kernel lack. It needs no reboot, and updates of the kernel bring it along. */
+  readonly extraModules?: (kernel: string) => string | undefined;
   readonly remedies: {
     /** For a kernel that lacks modules. */
     readonly fullKernel: string;
@@ -39,6 +43,7 @@ const debian: DistributionFamily = {
   packageManager: 'apt',
   hostPackages: ['ca-certificates', 'conntrack', 'curl', 'ebtables', 'ethtool', 'haproxy', 'iproute2', 'iptables', 'kmod', 'openssl', 'socat'],
   tried: ['12', '13'],
+  imitated: [],
   recorded: [],
   releaseOf: (osVersion) => osVersion,
   words: { tried: 'Debian 12 and 13' },
@@ -53,8 +58,8 @@ const ubuntu: DistributionFamily = {
   ...debian,
   ids: ['ubuntu'],
   tried: [],
-  recorded: ['22.04', '24.04'],
-  words: { recorded: 'Ubuntu 22.04 and 24.04' },
+  imitated: ['22.04', '24.04', '26.04'],
+  words: { imitated: 'Ubuntu 22.04, 24.04 and 26.04' },
   remedies: { ...debian.remedies, fullKernel: 'apt-get install linux-image-generic linux-modules-extra-$(uname -r), and restart if the kernel is another then' },
 };
 
@@ -62,14 +67,16 @@ const rhel: DistributionFamily = {
   ids: ['rhel', 'rocky', 'almalinux', 'centos'],
   packageManager: 'dnf',
   // curl by its path: minimal systems have curl-minimal, which conflicts with the package curl. iptables-nft includes ebtables, and there is no legacy iptables. Minimal systems
-  // lack tar, which nodes need to unpack downloads.
-  hostPackages: ['/usr/bin/curl', 'ca-certificates', 'conntrack-tools', 'ethtool', 'haproxy', 'iproute', 'iptables-nft', 'kmod', 'openssl', 'socat', 'tar'],
+  // lack tar, which nodes need to unpack downloads, and Perl, with which `recover` reads the log of etcd.
+  hostPackages: ['/usr/bin/curl', 'ca-certificates', 'conntrack-tools', 'ethtool', 'haproxy', 'iproute', 'iptables-nft', 'kmod', 'openssl', 'perl-interpreter', 'socat', 'tar'],
   tried: [],
-  recorded: ['9'],
+  imitated: [],
+  recorded: ['9', '10'],
   releaseOf: (osVersion) => osVersion.split('.')[0] ?? '',
-  words: { recorded: 'RHEL 9, Rocky Linux 9, AlmaLinux 9 and CentOS Stream 9' },
+  words: { recorded: 'RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10' },
   kubeletEnvironment: '/etc/sysconfig/kubelet',
   ownKernel: /^5\.14\.0-\d.*\.el9/,
+  extraModules: (kernel) => (/^\d[\w.-]*\.el10[\w.]*$/.test(kernel) ? `kernel-modules-extra-${kernel}` : undefined),
   remedies: {
     fullKernel: 'dnf install kernel kernel-modules, and restart',
     removeOthers: 'dnf remove containerd.io docker-ce cri-o kubelet kubeadm',
@@ -101,19 +108,20 @@ export function familyOf(os: OsRelease): DistributionFamily | undefined {
 }
 
 /** `untried`: newer than the known releases, or only related to a known distribution. `unsupported`: older, or unknown. */
-export type Support = 'tried' | 'recorded' | 'untried' | 'unsupported';
+export type Support = 'tried' | 'imitated' | 'recorded' | 'untried' | 'unsupported';
 
 export function supportOf(os: OsRelease): Support {
   const family = ownFamily(os);
   if (family === undefined) return familyOf(os) === undefined ? 'unsupported' : 'untried';
   const release = family.releaseOf(os.osVersion);
   if (family.tried.includes(release)) return 'tried';
+  if (family.imitated.includes(release)) return 'imitated';
   if (family.recorded.includes(release)) return 'recorded';
-  const known = [...family.tried, ...family.recorded].map(Number);
+  const known = [...family.tried, ...family.imitated, ...family.recorded].map(Number);
   return Number(release) < Math.min(...known) && release !== '' ? 'unsupported' : 'untried';
 }
 
 const wordsOf = (of: keyof DistributionFamily['words']): string => families.flatMap(({ words }) => words[of] ?? []).join(', ');
 
 /** The supported distributions, for messages. */
-export const supportedWords = `${wordsOf('tried')}. Untested: ${wordsOf('recorded')}`;
+export const supportedWords = `${wordsOf('tried')}, ${wordsOf('imitated')}. Untested: ${wordsOf('recorded')}`;

@@ -48,6 +48,7 @@ export function bareHost(name: string, requests: readonly ProbeRequest[] = []): 
     hasEtcdData: false,
     runs: [],
     lock: undefined,
+    ...(probes.machine && { machine: { firewalls: {}, selinux: 'disabled', isLabelled: false } }),
   };
 }
 

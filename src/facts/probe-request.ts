@@ -13,6 +13,8 @@ export type ProbeRequest =
   | { readonly probe: 'preflight' }
   /** Changes by kubewright and the cluster, compared with the current state (`ledger/ledger-facts.ts`). */
   | { readonly probe: 'ledger' }
+  /** Firewalls and SELinux (`machine/machine-state.ts`). */
+  | { readonly probe: 'machine' }
   /** How the control plane encrypts Secrets (`encryption/encryption-facts.ts`). */
   | { readonly probe: 'encryption' }
   /** What the machine knows about etcd and the API without a quorum (`own-etcd/own-etcd.ts`). */
@@ -29,6 +31,7 @@ export interface MergedProbes {
   readonly kubeconfigs: readonly string[];
   readonly preflight: boolean;
   readonly ledger: boolean;
+  readonly machine: boolean;
   readonly encryption: boolean;
   readonly ownEtcd: boolean;
 }
@@ -46,6 +49,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     kubeconfigs: all('kubeconfig', (request) => request.path),
     preflight: requests.some(({ probe }) => probe === 'preflight'),
     ledger: requests.some(({ probe }) => probe === 'ledger'),
+    machine: requests.some(({ probe }) => probe === 'machine'),
     encryption: requests.some(({ probe }) => probe === 'encryption'),
     ownEtcd: requests.some(({ probe }) => probe === 'own-etcd'),
   };

@@ -3,6 +3,7 @@ import type { AskedFeatures } from './features.ts';
 import type { Membership } from './membership.ts';
 import type { RolloutGroup } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
+import type { MachineSettings } from './machines.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -140,6 +141,8 @@ export interface ClusterWide {
   readonly backup?: SnapshotSchedule;
   /** If absent, the workstation uploads everything. */
   readonly pull?: Pull;
+  /** If absent, kubewright leaves swap, SELinux and firewalls as they are. */
+  readonly machines?: MachineSettings;
 }
 
 /** One node as its own planner sees it. */

@@ -53,6 +53,12 @@ export function rangeContains(range: IPv4Range, address: string): boolean {
   return range.first <= number && number <= range.last;
 }
 
+/** Whether all of `inner` lies in `outer`. Each is a range or a single address. False for other texts. */
+export function isWithinRange(inner: string, outer: string): boolean {
+  const [small, large] = [inner, outer].map((text) => parseRange(text.includes('/') ? text : `${text}/32`));
+  return small !== undefined && large !== undefined && large.first <= small.first && small.last <= large.last;
+}
+
 /** The address at this index of a valid range, counted from its network address. */
 export function addressInRange(range: string, index: number): string {
   return addressText((parseRange(range)?.first ?? 0) + index);

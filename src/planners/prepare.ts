@@ -26,7 +26,7 @@ import { patchFiles, unwantedPatches } from './files/patches.ts';
 import { CONTAINERD_UNIT, containerdInputs, runtimeFiles } from './files/runtime.ts';
 import { proxyDropIn, proxyFile } from './files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from './files/shutdown.ts';
-import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls } from './files/system.ts';
+import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls, withLocalhost } from './files/system.ts';
 import { registryActions } from './registry-actions.ts';
 import type { Scene } from './scene.ts';
 import { artifactsOf, joinStateOf, laneOfNode, traitsOf, joinedControlPlanes, servingNodes } from './scene.ts';
@@ -34,6 +34,8 @@ import { snapshotActions } from './snapshot-actions.ts';
 import { needsEtcdBridge } from './upgrade/needs-etcd-bridge.ts';
 import { runsOtherKubelet } from './upgrade/other-versions.ts';
 import { goal } from './step-types.ts';
+import { firewallActions } from './machine/firewall-actions.ts';
+import { kernelActions } from './machine/machine-actions.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -109,6 +111,9 @@ function prepareActions(scene: Scene, context: NodeContext, machine: Machine): r
   return [
     ...leftoverActions(scene, context),
     packagesGoal(scene, context, machine),
+    ...kernelActions(scene, context, traits),
+    // Members get their rules in a step before all joins.
+    ...(joinStateOf(scene, context) === 'joined' ? [] : firewallActions(scene, context)),
     file(recorderFile),
     ...kernelFiles(traits).map(file),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
@@ -176,7 +181,7 @@ function hostsActions(scene: Scene, context: NodeContext): readonly Planned<Acti
   const now = scene.board.read(laneOfNode(context), fileKey(HOSTS_FILE));
   const text = now?.type === 'file' ? (now.text ?? '') : '';
   return [
-    goal(fileOfNode(scene, context, { path: HOSTS_FILE, mode: now?.type === 'file' ? now.mode : '644', text: hostsText(text, context.wide.endpoint) })),
+    goal(fileOfNode(scene, context, { path: HOSTS_FILE, mode: now?.type === 'file' ? now.mode : '644', text: hostsText(withLocalhost(text), context.wide.endpoint) })),
     ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(scene, context, path)),
   ];
 }

@@ -1,6 +1,7 @@
 import { command } from './quote.ts';
 import { BACKUP_DIR, LEDGER, SALT, STATE_DIR } from './remote-paths.ts';
 import { limit } from './time-limit.ts';
+import { MACHINE_STATE_SHELL, STATE_SUBJECTS } from './machine-shell.ts';
 
 /** Trees that ledgers of 0.1.0 lack. A new tree belongs here, so that running clusters record it too. */
 const LATER_TREES = ['/var/log/kubernetes'] as const;
@@ -86,6 +87,7 @@ kw_inits() {
  * - `kw_sealed FILE`: a digest with this machine's salt. Without the salt, a short secret could be guessed from its digest.
  */
 export const STATE_SHELL = `
+${MACHINE_STATE_SHELL}
 kw_filters() {
   for family in iptables ip6tables; do
     command -v $family-nft-save > /dev/null && printf '%s-nft\\n' $family
@@ -165,6 +167,7 @@ kw_before() {
   case $2 in
     unit) was=$(kw_unit_state "$1"); existed=true ;;
     package | module) ;;
+    ${STATE_SUBJECTS}) existed=true; was=$(kw_state "$2") ;;
     sysctl) if [ -r "$1" ]; then existed=true; was=$(cat "$1"); fi ;;
     *)
       if [ -L "$1" ]; then existed=true; was="link $(readlink "$1")"

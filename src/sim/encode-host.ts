@@ -68,6 +68,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     podhosts: printTexts(Object.entries(facts.podHosts).map(([uid, text]) => [`/var/lib/kubelet/pods/${uid}/etc-hosts`, text])),
     // For preflight, all simulated machines are suitable.
     preflight: '',
+    machine: '',
     etcddata: facts.hasEtcdData ? 'yes\n' : '',
     ledger,
     encryption: facts.encryption === undefined ? '' : printEncryption(facts.encryption),

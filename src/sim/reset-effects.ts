@@ -84,6 +84,7 @@ function giveBack(machine: SimMachine, item: LedgerItem): void {
       expectAsPlanned(machine, item);
       restore(machine, item);
       break;
+    case 'state':
     case 'names':
     case 'kept':
   }

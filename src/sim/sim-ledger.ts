@@ -103,6 +103,7 @@ export function stateOf(machine: SimMachine, path: string, what: LedgerSubject):
       return [machine.facts.sysctls[settingAt(path)] ?? 'absent', ''];
     case 'names':
       return [namesOf(machine, what).join(' '), ''];
+    case 'state':
     case 'kept':
       return what === 'masked' ? fileState(machine, path) : ['', ''];
     case 'file':

@@ -79,6 +79,12 @@ describe('clusterFileTemplate', () => {
         #       password:
         #         fromFile: ./registry-password
 
+        # Changes that kubewright may make to the machines. Without these keys, it only reports swap, SELinux and firewalls.
+        # machines:
+        #   swap: disable
+        #   selinux: label
+        #   firewall: open
+
         # kubectl top needs metrics-server, which is enabled by default.
         # addons:
         #   metricsServer:

@@ -39,6 +39,10 @@ const FURTHER: readonly (readonly [why: string, settings: object])[] = [
     'How nodes reach registries. The file names the place of the password, and never contains it. For an HTTP proxy, see spec.proxy.',
     { registries: { 'registry.example.com': { credentials: { username: 'nodes', password: { fromFile: './registry-password' } } } } },
   ],
+  [
+    'Changes that kubewright may make to the machines. Without these keys, it only reports swap, SELinux and firewalls.',
+    { machines: { swap: 'disable', selinux: 'label', firewall: 'open' } },
+  ],
   ['kubectl top needs metrics-server, which is enabled by default.', { addons: { metricsServer: { enabled: false } } }],
 ];
 

@@ -63,6 +63,13 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
 
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
   'range-host-bits': [network('podCIDR: ¦10.244.1.0/16')],
+  'network-host-bits': [clusterText({ spec: 'machines: { nodeNetworks: [¦10.0.0.5/24] }' })],
+  'node-networks-missing': [
+    clusterText({
+      spec: 'machines: { firewall: ¦open }',
+      nodes: [controlPlane(1), ...Array.from({ length: 50 }, (_, index) => `{ name: w-${index}, address: 10.0.1.${index + 1}, role: worker }`)],
+    }),
+  ],
   'range-reserved': [network('podCIDR: ¦127.0.0.0/16')],
   'range-size': [network('podCIDR: ¦10.244.0.0/25'), network('serviceCIDR: ¦10.96.0.0/29'), network('serviceCIDR: ¦172.0.0.0/8')],
   'ranges-overlap': [network('podCIDR: 10.96.0.0/12, serviceCIDR: ¦10.100.0.0/16'), network('podCIDR: ¦10.96.0.0/12')],

@@ -81,6 +81,12 @@ export const problemCodes = {
 
   'range-invalid': form('is not an IPv4 range', 'kubewright passes it to Kubernetes unchanged', 'address/prefix, like 10.244.0.0/16'),
   'range-host-bits': error('the address of a range has bits after its prefix', 'Kubernetes programs interpret such a range in different ways', 'write the network itself'),
+  'network-host-bits': form('has bits after its prefix', 'firewalls interpret such a range in different ways', 'the network itself, like 10.0.0.0/24'),
+  'node-networks-missing': warning(
+    'the firewalls would list many single nodes',
+    'every join and removal then changes every node',
+    'name their ranges in spec.machines.nodeNetworks',
+  ),
   'range-reserved': error('a range overlaps addresses with a special meaning', 'packets to them never reach a pod or a service', 'a private range, like 10.244.0.0/16'),
   'range-size': error('a range is too small or too large', 'kubeadm accepts only certain sizes', 'a range of an allowed size'),
   'ranges-overlap': error('the pod and the service range overlap', 'an address could mean both a pod and a service', 'two ranges without common addresses'),

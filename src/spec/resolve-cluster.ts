@@ -29,6 +29,7 @@ import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries
 import { sharedSettings } from './shared-settings.ts';
 import { parseTaint } from './value-forms.ts';
 import type { LocatedDocument } from './yaml-document.ts';
+import { resolveMachines } from './resolve-machines.ts';
 
 const ENDPOINT_PORT = 7443;
 const DNS_INDEX = 10;
@@ -100,6 +101,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
     registries: resolveRegistries(spec.registries),
+    ...resolveMachines(spec),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
   };
 }

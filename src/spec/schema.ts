@@ -8,6 +8,7 @@ import { isAgeRecipient } from './age-recipient.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
 import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser, isVariableName } from './url-forms.ts';
+import { machinesSchema } from './machines-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -211,6 +212,7 @@ const spec = z.strictObject({
   endpoint: z.strictObject({ mode: z.literal('local').default('local').describe('local: a proxy on every node forwards to healthy control planes') }).prefault({}),
   network: network.prefault({}),
   ssh: ssh.prefault({}),
+  machines: machinesSchema.prefault({}).describe('changes that kubewright may make to the operating system of the nodes. reset undoes them'),
   controlPlane: controlPlane.prefault({}),
   podSecurity: z
     .enum(['privileged', 'baseline'])

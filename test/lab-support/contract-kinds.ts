@@ -8,6 +8,7 @@ export const KINDS_AFTER_DEPLOYMENT: readonly Kind[] = ['kubeadm-reset', 'member
 /** Kinds that `07-actions` does not compare with their predictions, by the work that needs them. */
 const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'kernel modules, which lab machines share with their host': ['module'],
+  'stock machines': ['firewall-rules', 'selinux', 'swap-off'],
   'used machines': ['leftovers-cleared'],
   'removals and moves': [
     'connections-forgotten',

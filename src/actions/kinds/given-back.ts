@@ -8,6 +8,7 @@ import { compareStrings } from '../../util/canonical-json.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned, isSame } from './as-planned.ts';
+import { machineState } from '../../shell/machine-shell.ts';
 
 /**
  * Restores paths of the ledger to their state before the first change. New files are removed, and old ones get their bytes, mode and owner back. If a file
@@ -23,7 +24,7 @@ const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
 const FUNCTIONS = `
 kw_copy_back() {
   beside=$(dirname "$1")/.$(basename "$1").kubewright-new
-  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"; chmod "$3" "$beside"; mv -f "$beside" "$1"
+  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"; chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
 }
 kw_link_back() {
   mkdir -p "$(dirname "$1")"; ln -sfn "$2" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"
@@ -49,6 +50,8 @@ function shellOf(item: LedgerItem): string {
     case 'setting':
       // The setting exists only while its module is loaded.
       return `[ ! -e ${quote(path)} ] || printf '%s\\n' ${quote(was)} > ${quote(path)}`;
+    case 'state':
+      return machineState(item.what)?.back(was) ?? ':';
     case 'file':
       return `${isSame(item)}\n${restoreOf(item)}`;
     case 'names':
@@ -81,7 +84,7 @@ function unitBack({ path, was }: LedgerItem): readonly string[] {
   return [...(enabled === 'enabled' ? [command('systemctl', 'enable', '-q', path)] : []), ...(active === 'active' ? [command('systemctl', 'restart', path)] : [])];
 }
 
-const ORDER: readonly LedgerForm[] = ['unit', 'file', 'tree', 'directory', 'setting'];
+const ORDER: readonly LedgerForm[] = ['unit', 'file', 'tree', 'directory', 'setting', 'state'];
 
 /** Units are disabled while their files still exist. Directories are removed once they are empty, innermost first. */
 export function inOrder(items: readonly LedgerItem[]): readonly LedgerItem[] {
@@ -110,6 +113,8 @@ function shownOf(item: LedgerItem): string {
       return was.startsWith('enabled') ? command('systemctl', 'enable', path) : command('systemctl', 'disable', path);
     case 'setting':
       return `${command('sysctl', '-w', path.slice('/proc/sys/'.length).replaceAll('/', '.'))}=${quote(was)}`;
+    case 'state':
+      return machineState(item.what)?.shown(was) ?? '';
     case 'file':
       if (!existed) return command('rm', path);
       return was.startsWith('link ') ? command('ln', '-sfn', was.slice('link '.length), path) : `${command('cp', '-p', backupOf(item), path)}   # ${was}`;
@@ -122,7 +127,7 @@ function shownOf(item: LedgerItem): string {
 function givenBackItem(item: LedgerItem): LedgerItem {
   const { existed, was, backup } = item;
   const form = formOf(item);
-  if (form === 'unit' || form === 'setting') return { ...item, now: was };
+  if (form === 'unit' || form === 'setting' || form === 'state') return { ...item, now: was };
   if (form === 'tree') return { ...item, now: existed ? treeWas(item) : 'absent' };
   return existed ? { ...item, now: was, digest: backup } : { ...item, now: 'absent', digest: '' };
 }
@@ -149,7 +154,7 @@ export const givenBackKind: Kind<GivenBackAction> = {
       ...[asPlanned(made), command('rm', '-f', '--', ...made.map(({ path }) => path)), ...shellsOf('file')],
       // Both mostly wait, for the disk and for systemd.
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),
-      ...shellsOf('directory', 'setting'),
+      ...shellsOf('directory', 'setting', 'state'),
       ...items.filter((item) => formOf(item) === 'unit').flatMap(unitBack),
     ];
     return { shell: shell.join('\n'), inputs: [] };

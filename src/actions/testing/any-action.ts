@@ -290,6 +290,13 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     },
     { requiredKeys: ['component', 'path', 'mode', 'owner', 'content', 'was', 'flags'] },
   ),
+  'firewall-rules': fc.record({
+    firewall: fc.constantFrom('ufw', 'firewalld'),
+    add: fc.subarray(['2379/tcp from 10.0.0.1', 'forward to 10.244.0.0/16']),
+    remove: fc.subarray(['6443/tcp from 10.0.0.9']),
+  }),
+  selinux: fc.record({ want: fc.constantFrom('labelled', 'permissive') }),
+  'swap-off': fc.constant({}),
   sysctl: fc.record({ name: fc.constantFrom('net.ipv4.ip_forward', 'vm.overcommit'), value: word }),
   'token-create': fc.record({ slot, minutes: fc.integer({ min: 1, max: 60 }) }),
   'token-generate': fc.record({ slot }),

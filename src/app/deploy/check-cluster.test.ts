@@ -28,7 +28,7 @@ function answerOf(number: number, address: string, { swap = 0, user = 0 } = {}):
     preflight: preflightText
       .replace('user|0', `user|${user}`)
       .replace('52:54:00:00:00:01', `52:54:00:00:00:0${number}`)
-      .replace(/^clock\|.*$/m, `clock|${Date.now()}`),
+      .replace(/^clock\|.*$/m, `clock|${(Date.now() / 1000).toFixed(3)}`),
   });
 }
 

@@ -77,6 +77,6 @@ export async function withLeavingMachines(cluster: Pick<Cluster, 'nodes'>, first
   const unreached = machines.filter(({ name }) => !fleet.has(laneId(name)));
   const others: Fleet = new Map([...inFleet, ...(reach === undefined || unreached.length === 0 ? [] : reach(unreached))]);
   if (others.size === 0) return { snapshot, fleet };
-  const { hosts } = await observeSettled(removalProbes, { ...context, fleet: others, controlPlanes: [] });
+  const { hosts } = await observeSettled([...removalProbes, ...context.probes.filter(({ probe }) => probe === 'machine')], { ...context, fleet: others, controlPlanes: [] });
   return { snapshot: { ...snapshot, hosts: { ...snapshot.hosts, ...hosts } }, fleet: new Map([...fleet, ...others]) };
 }

@@ -34,7 +34,8 @@ export interface SettledLook extends SettleContext {
  */
 export async function observeSettled(probes: readonly ProbeRequest[], context: SettledLook, looksLeft = MOST_LOOKS): Promise<Snapshot> {
   const { fleet, controlPlanes, signal, onProgress, purpose } = context;
-  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: purpose.kind === 'preview' ? HEAD_START_MS : undefined });
+  const isPreview = purpose.kind === 'preview';
+  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: isPreview ? HEAD_START_MS : undefined });
   const running = runningScripts(snapshot);
   // A plan that is only shown may be made during another run while none of its scripts is running. A plan that will run would be stale.
   const isConcerned = (lane: LaneId): boolean => !isPreview || running.some((script) => script.lane === lane);

@@ -13,7 +13,7 @@ describe('the connection table', () => {
   it.each<readonly [what: string, hosts: readonly HostFacts[], leaveAlone: boolean]>([
     ['machines of their own size it', [able, able], false],
     ['one container leaves it alone for all', [able, host('lxc', '262144'), able], true],
-    ['one kernel without it leaves it alone for all', [able, host('none', undefined)], true],
+    ['a fresh machine sizes it, although its module is not loaded yet', [able, host('none', undefined)], false],
     ['no host seen: nobody lacks it', [], false],
   ])('%s', (_what, hosts, leaveAlone) => {
     expect(decideConntrack(hosts).leaveAlone).toBe(leaveAlone);

@@ -11,12 +11,15 @@ export interface ConntrackDecision {
   readonly why: string;
 }
 
-/** One decision for the whole cluster from the facts of all nodes, because they share one kube-proxy configuration. The order of nodes does not matter. */
+/**
+ * One decision for the whole cluster from the facts of all nodes, because they share one kube-proxy configuration. The order of nodes does not matter.
+ * A fresh machine lacks the parameter only until kubewright has loaded nf_conntrack.
+ */
 export function decideConntrack(hosts: readonly HostFacts[]): ConntrackDecision {
-  const lacking = hosts.filter(({ sysctls, platform }) => platform.container !== 'none' || sysctls[CONNTRACK_SYSCTL] === undefined).length;
+  const lacking = hosts.filter(({ platform }) => platform.container !== 'none').length;
   if (lacking === 0) return { leaveAlone: clusterScoped(false), why: 'kube-proxy can set the size of the connection table on every node' };
   return {
     leaveAlone: clusterScoped(true),
-    why: `kube-proxy cannot set the size of the connection table on ${lacking} of ${hosts.length} nodes (no ${CONNTRACK_SYSCTL}, or a container)`,
+    why: `kube-proxy cannot set the size of the connection table on ${lacking} of ${hosts.length} nodes (containers)`,
   };
 }

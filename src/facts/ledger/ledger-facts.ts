@@ -14,6 +14,11 @@ const FORMS = {
   tree: 'tree',
   unit: 'unit',
   sysctl: 'setting',
+  swap: 'state',
+  ufw: 'state',
+  firewalld: 'state',
+  semodule: 'state',
+  enforce: 'state',
   links: 'names',
   chains: 'names',
   tables: 'names',
@@ -111,13 +116,14 @@ export function treeWas({ was }: LedgerItem): string {
 
 /** Whether this is as it was before the first change. */
 export function isAsBefore(item: LedgerItem): boolean {
-  const { existed, was, now, backup, digest } = item;
+  const { existed, was, now } = item;
   switch (formOf(item)) {
     case 'tree':
       return existed ? now === treeWas(item) : now === 'absent';
     case 'names':
       return now === '';
     case 'unit':
+    case 'state':
       return now === was;
     case 'setting':
       return now === was || now === 'absent';
@@ -125,10 +131,14 @@ export function isAsBefore(item: LedgerItem): boolean {
       return false;
     case 'file':
     case 'directory':
-      // There is neither a copy nor a digest of the earlier content, so this cannot be known.
-      if (item.what === 'secret' && existed) return false;
-      return existed ? now === was && (backup === '' || digest === backup) : now === 'absent';
+      return isFileAsBefore(item);
   }
+}
+
+function isFileAsBefore({ what, existed, was, now, backup, digest }: LedgerItem): boolean {
+  // There is neither a copy nor a digest of the earlier content, so this cannot be known.
+  if (what === 'secret' && existed) return false;
+  return existed ? now === was && (backup === '' || digest === backup) : now === 'absent';
 }
 
 /** Whether the content is neither kubewright's nor the original. Then something else has changed it since. */

@@ -1,5 +1,6 @@
 import { CLUSTER_LINKS, CONTAINERS_SHELL, STATE_SHELL } from '../../shell/ledger-shell.ts';
 import { BLOB_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
+import { STATE_SUBJECTS } from '../../shell/machine-shell.ts';
 
 /** Prints `WHAT|PATH` of each line in the form of `kw_line`. Lines of early versions do not contain the earlier state. */
 const FIELDS = `[ ! -s ${LEDGER} ] || sed -nE 's/^\\{"path":"(.*)","what":"([a-z]+)","sha256":"[0-9a-f]*",.*\\}$/\\2|\\1/p' ${LEDGER} | sed 's/\\\\\\(.\\)/\\1/g' | sort -u`;
@@ -37,6 +38,7 @@ kw_now() {
     tree) kw_tree "$2" ;;
     unit) printf '%s|' "$(kw_unit_state "$2")" ;;
     sysctl) if [ -e "$2" ]; then printf '%s|' "$(tr '\\t' ' ' < "$2")"; else printf 'absent|'; fi ;;
+    ${STATE_SUBJECTS}) printf '%s|' "$(kw_state "$1")" ;;
     links) kw_links ;;
     chains) kw_chains; printf '|' ;;
     tables) kw_tables; printf '|' ;;

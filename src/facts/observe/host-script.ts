@@ -12,6 +12,7 @@ import { kubeconfigShell } from '../probes/kubeconfigs.ts';
 import { packagesShell } from '../probes/packages.ts';
 import { textsShell } from '../probes/file-texts.ts';
 import { unitsShell } from '../probes/units.ts';
+import { MACHINE_STATE } from '../machine/machine-state.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -53,6 +54,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
+    ['machine', probes.machine ? MACHINE_STATE : ':'],
     ['encryption', probes.encryption ? ENCRYPTION_STATE : ':'],
     ['ownetcd', probes.ownEtcd ? OWN_ETCD_STATE : ':'],
   ];

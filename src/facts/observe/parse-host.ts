@@ -17,6 +17,7 @@ import { parseLock } from './parse-lock.ts';
 import { parseUnits } from '../probes/units.ts';
 import { originalDigest } from '../image-copies.ts';
 import { parseRunningMachine } from '../machine/running-machine.ts';
+import { parseMachineState } from '../machine/machine-state.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
@@ -49,6 +50,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     lock: parseLock(of('lock')),
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
+    ...(probes.machine && { machine: parseMachineState(of('machine')) }),
     ...(probes.encryption && { encryption: parseEncryption(of('encryption')) }),
     ...(probes.ownEtcd && { ownEtcd: parseOwnEtcd(of('ownetcd')) }),
   };

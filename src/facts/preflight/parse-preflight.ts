@@ -20,7 +20,7 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     userId: Number(of('user')[0] ?? -1),
     hasSystemd: says('systemd'),
     packageManagers: words('manager'),
-    clockMs: Number(of('clock')[0] ?? 0),
+    clockMs: parseClock(of('clock')[0] ?? ''),
     listeners: of('sockets').length === 0 ? unknown('there is no program ss') : known(parseListeners(of)),
     routes: of('route').flatMap(parseRoute),
     refusedRoutes: of('route').flatMap((line) => /^(?:blackhole|unreachable|prohibit) (\d\S*)/.exec(line)?.[1] ?? []),
@@ -36,7 +36,8 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     firewalls: of('firewall'),
     packetChains: parsePacketFilter(of('chain'), of('packet')),
     isSelinuxEnforcing: of('selinux')[0] === '1',
-    isHaproxyConfined: words('haproxybool')[0] === '0',
+    cloudSetupUnits: of('cloudsetup'),
+    runtimeFiles: of('runtime'),
     nameservers: words('nameserver'),
     hostsSources: words('sources'),
     cloudInitHosts: of('cloudinit'),
@@ -61,6 +62,12 @@ export function parseListeners(of: Lines): readonly ListenerFact[] {
 function parseRoute(line: string): PreflightFacts['routes'] {
   const match = /^(\d+\.\d+\.\d+\.\d+)(\/\d+)?\s.*\bdev (\S+)/.exec(line);
   return match === null ? [] : [{ range: `${match[1] ?? ''}${match[2] ?? '/32'}`, interface: match[3] ?? '' }];
+}
+
+/** `SECONDS.NANOSECONDS`. The date of BusyBox has no nanoseconds. */
+function parseClock(line: string): number {
+  const [, seconds = '0', nanoseconds = '0'] = /^(\d+)\.(\d{1,9})?/.exec(line) ?? [];
+  return Number(seconds) * 1000 + Math.floor(Number(nanoseconds) / 1e6);
 }
 
 function parseFeature(line: string): readonly (readonly [name: string, isThere: boolean])[] {

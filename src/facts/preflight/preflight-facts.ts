@@ -64,8 +64,10 @@ export interface PreflightFacts {
   /** Chains that decide about incoming and forwarded packets. */
   readonly packetChains: readonly PacketChain[];
   readonly isSelinuxEnforcing: boolean;
-  /** SELinux allows HAProxy only web ports, because its boolean haproxy_connect_any is off. */
-  readonly isHaproxyConfined: boolean;
+  /** Enabled units of NetworkManager's nm-cloud-setup. */
+  readonly cloudSetupUnits: readonly string[];
+  /** Program and configuration of a containerd that was installed by hand. */
+  readonly runtimeFiles: readonly string[];
   /** Name servers in the file that pods get. */
   readonly nameservers: readonly string[];
   /** `hosts` of `/etc/nsswitch.conf`, in order. */

@@ -1,8 +1,10 @@
 import { KUBELET_CONF, KUBERNETES_DIR } from '../kubernetes-paths.ts';
-import { CONFIG_DIR } from '../../shell/remote-paths.ts';
+import { CONFIG_DIR, STORE_DIR } from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { LEFTOVERS } from './leftover-script.ts';
 import { HAS_NFTABLES, PACKET_FILTER } from './packet-filter.ts';
+import { KERNEL_FEATURE_NAMES } from './kernel-features.ts';
+import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE } from '../../shell/firewall-shell.ts';
 
 /** kubewright's first step writes this file on every machine. */
 const PREPARED = `${CONFIG_DIR}/api-proxy.cfg`;
@@ -18,11 +20,8 @@ const PLACES = [
 const PLACE = `for f in ${command(...PLACES)}; do [ ! -d "$f" ] || printf 'place|%s|%s|%s\n' "$f" "$(df -Pk "$f" | awk 'NR == 2 { print $4 "|" $6 }')" "$([ -w "$f" ] && echo yes)"; done
 awk '{ print "mount|" $2 "|" $3 "," $4 }' /proc/self/mounts`;
 
-/** Modules that containers, kube-proxy and flannel need. Each may be built in. */
-const FEATURES = ['overlay', 'br_netfilter', 'nf_conntrack', 'vxlan'];
-
 /** If the kernel has no module directory, a built-in feature is visible only by its own traces. Otherwise it is unknown. */
-const KERNEL_FEATURES = `for m in ${command(...FEATURES)}; do
+const KERNEL_FEATURES = `for m in ${command(...KERNEL_FEATURE_NAMES)}; do
   k=/lib/modules/$(uname -r); r=no; [ -d "$k" ] || r=unknown
   case $m in
     overlay) grep -qw overlay /proc/filesystems && r=yes ;;
@@ -39,20 +38,24 @@ const PROGRAMS = [
   ...['/usr/local/bin/k3s', '/usr/local/bin/k0s', '/usr/local/bin/rke2', '/snap/bin/microk8s'],
 ];
 
-const FIREWALL_SERVICES = ['firewalld.service', 'ufw.service'];
-
 /** Queries only parts that the kernel has already loaded, because a look must not load modules. */
 const FIREWALLS = [
-  `for u in ${command(...FIREWALL_SERVICES)}; do systemctl is-active -q "$u" && printf 'firewall|%s\\n' "$u"; done`,
+  `${IS_FIREWALLD_ACTIVE} && echo 'firewall|firewalld.service'`,
+  `${IS_UFW_ACTIVE} && echo 'firewall|ufw.service'`,
   `${HAS_NFTABLES} && nft list chains 2>/dev/null | awk '/^table/{t=$2" "$3} /chain/{c=$2} /hook (input|forward).*policy drop/{print "firewall|chain "c" of nftables table "t}'`,
   `while read -r t; do [ "$t" = filter ] && command -v iptables-legacy >/dev/null && iptables-legacy -S | awk '/^-P (INPUT|FORWARD) DROP/{print "firewall|chain "$2" of iptables"}'; done < /proc/net/ip_tables_names`,
 ].join('\n');
+
+/** A containerd from its release archive, with its configuration. kubewright's own program is a link into its store. */
+const OWN_RUNTIME = `f=/usr/local/bin/containerd; c=/etc/containerd/config.toml
+if [ -e $f ] && [ -s $c ]; then case $(readlink $f) in ${STORE_DIR}/*) ;; *) printf 'runtime|%s\\n' $f $c ;; esac; fi`;
 
 const CLOUD_INIT = `grep -HEs '^[[:space:]]*manage_etc_hosts:' /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg /var/lib/cloud/instance/vendor*cloud-config.txt /var/lib/cloud/instance/cloud-config.txt | sed 's/^/cloudinit|/'`;
 
 const ALWAYS = [
   `printf 'user|%s\\n' "$(id -u)"`,
-  `printf 'clock|%s\\n' "$(date +%s%3N)"`,
+  // Not %3N: the date of uutils 0.8 (Ubuntu 26.04) ignores that width.
+  `printf 'clock|%s\\n' "$(date +%s.%N)"`,
   `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || { mtu=; read -r mtu < "$i/mtu"; printf 'link|%s|%s\\n' "\${i##*/}" "$mtu"; }; done`,
   `[ -e ${PREPARED} ] && echo 'prepared|yes'`,
 ].join('\n');
@@ -99,8 +102,8 @@ const OF_FRESH_MACHINES = [
   PACKET_FILTER,
   LEFTOVERS,
   `printf 'selinux|%s\\n' "$(cat /sys/fs/selinux/enforce 2>/dev/null)"`,
-  // The current value of the boolean, then the pending one.
-  `printf 'haproxybool|%s\\n' "$(cat /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null)"`,
+  `for u in nm-cloud-setup.service nm-cloud-setup.timer; do [ "$(systemctl is-enabled "$u")" != enabled ] || echo "cloudsetup|$u"; done`,
+  OWN_RUNTIME,
   `r=/etc/resolv.conf; systemctl is-active -q systemd-resolved && [ -e /run/systemd/resolve/resolv.conf ] && r=/run/systemd/resolve/resolv.conf; sed -n 's/^[[:space:]]*nameserver[[:space:]]*/nameserver|/p' "$r"`,
   `sed -n 's/^hosts:[[:space:]]*/sources|/p' /etc/nsswitch.conf`,
   CLOUD_INIT,

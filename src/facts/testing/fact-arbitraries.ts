@@ -131,12 +131,19 @@ export function anyHost(name: string, requests: readonly ProbeRequest[]): Arbitr
       images: fc.constantFrom(known({}), unknown('the container runtime did not answer'), known({ 'registry.k8s.io/pause:3.10.2': 'sha256:other' })),
       hasEtcdData: fc.boolean(),
       ...(probes.ledger && { ledger: anyLedger }),
+      ...(probes.machine && { machine: anyMachineState }),
       ...(probes.encryption && { encryption: anyEncryption }),
       ...(probes.ownEtcd && { ownEtcd: anyOwnEtcd }),
       ...(probes.preflight && { preflight: fc.constantFrom(...LEFTOVERS).map((text) => parsePreflight(text)) }),
     })
     .map(({ platform, preflight, ...facts }) => ({ ...bare, ...facts, ...(preflight !== undefined && { preflight }), platform: { ...bare.platform, ...platform } }));
 }
+
+const anyMachineState = fc.record({
+  firewalls: fc.constantFrom({}, { ufw: { own: ['6443/tcp from 10.0.0.9'], others: [] } }, { firewalld: { own: [], others: [] } }),
+  selinux: fc.constantFrom('disabled', 'permissive', 'enforcing'),
+  isLabelled: fc.boolean(),
+});
 
 export function nodeFact(name: string, fields: Partial<NodeFact> = {}): NodeFact {
   return { name, isReady: true, isControlPlane: false, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: 'v1.36.3', ...fields };

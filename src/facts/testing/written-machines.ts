@@ -46,6 +46,16 @@ export const writtenMachines = {
     kernel: '5.15.0-130-generic',
     isResolvedActive: true,
   },
+  'Ubuntu 26.04': {
+    osRelease: fields({ PRETTY_NAME: '"Ubuntu 26.04 LTS"', NAME: '"Ubuntu"', VERSION_ID: '"26.04"', ID: 'ubuntu', ID_LIKE: 'debian' }),
+    kernel: '7.0.0-14-generic',
+    isResolvedActive: true,
+  },
+  'Rocky Linux 10': {
+    osRelease: fields({ NAME: '"Rocky Linux"', ID: '"rocky"', ID_LIKE: '"rhel centos fedora"', VERSION_ID: '"10.0"', PRETTY_NAME: '"Rocky Linux 10.0 (Red Quartz)"' }),
+    kernel: '6.12.0-55.12.1.el10_0.x86_64',
+    isResolvedActive: false,
+  },
   'Rocky Linux 9': {
     osRelease: fields({
       NAME: '"Rocky Linux"',
@@ -138,6 +148,7 @@ export const writtenRpms: Readonly<Record<string, string>> = {
   'iptables-nft': '1.8.10-2.el9',
   kmod: '28-9.el9',
   openssl: '3.0.7-27.el9',
+  'perl-interpreter': '5.32.1-481.el9',
   socat: '1.7.4.1-5.el9_4.2',
   tar: '1.34-6.el9_4.1',
 };

@@ -17,6 +17,8 @@ export interface Milestones {
   readonly removalBasis: RemovalBasis;
   /** Nodes that have left. */
   readonly removed: readonly RemovalSteps[];
+  /** Steps in which members admit new nodes. */
+  readonly firewalls: StepsByNode;
   readonly prepared: ReadonlyMap<string, Preparation>;
   readonly creation: Creation | undefined;
   /** Nodes that were members before the run, and stay. */

@@ -5,6 +5,7 @@ import { changeSettings } from './phases/change-settings.ts';
 import { clearEtcd } from './phases/clear-etcd.ts';
 import { create } from './phases/create.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
+import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
 import { installAddons } from './phases/install-addons.ts';
 import { join } from './phases/join.ts';
 import { prepare } from './phases/prepare.ts';
@@ -32,7 +33,7 @@ class Phases<Before extends object> {
 
 /** Drafts all steps of a deployment. Steps of different phases run at the same time unless one needs the other. */
 export function planPhases(deployment: Deployment): Reached<'unstarted'> {
-  const machines = new Phases(deployment, {}).next(clearEtcd).next(removeDead).next(prepare);
+  const machines = new Phases(deployment, {}).next(clearEtcd).next(removeDead).next(openFirewalls).next(prepare);
   // A cluster that cannot be observed may still exist, so nothing more is known.
   if (!deployment.isRunning && deployment.creator === undefined) return machines.reached;
   return machines
@@ -46,5 +47,5 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(rejoin)
     .next(finishNodes)
     .next(remove)
-    .next(settle).reached;
+    .next(settle).next(closeFirewalls).reached;
 }

@@ -11,7 +11,7 @@ import { planDeploy } from '../plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { withFiles } from '../testing/living.ts';
-import { hostsText, recorderFile } from './system.ts';
+import { hostsText, recorderFile, withLocalhost, withoutEndpoint } from './system.ts';
 
 const cluster = clusterOf(plainEntry);
 const OURS = "127.0.0.1 api.demo.kubewright.internal # kubewright: the API endpoint, served by this machine's own proxy";
@@ -47,6 +47,18 @@ describe('/etc/hosts', () => {
     expect(hostsText(now, cluster.wide.endpoint)).toBe(wanted);
     expect(hostsText(wanted, cluster.wide.endpoint)).toBe(wanted);
   });
+
+  it.each(['', '::1 localhost\n', '# 127.0.0.1 localhost\n', '127.0.0.1 w-1 # localhost\n', '127.0.0.1 localhost.localdomain\n'])(
+    '%j gets localhost once, and loses it with the endpoint',
+    (now) => {
+      const added = withLocalhost(now);
+      expect(added).toMatch(/^127\.0\.0\.1 localhost #/);
+      expect(withLocalhost(added)).toBe(added);
+      expect(withoutEndpoint(hostsText(added, cluster.wide.endpoint))).toBe(now);
+    },
+  );
+
+  it.each(['127.0.0.1\tlocalhost\n', '127.0.0.1 w-1 localhost.localdomain localhost'])('%j has localhost already', (now) => expect(withLocalhost(now)).toBe(now));
 
   it.each<readonly [what: string, file: FileFact]>([
     ['too long to be brought', { type: 'file', sha256: sha256('x'), sizeBytes: 70_000, mode: '644', owner: 'root:root' }],

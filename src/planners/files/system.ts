@@ -5,7 +5,7 @@ import { INPUTS_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from './patches.ts';
 
 /** Modules that containers and their network need. A machine that is a container uses those of its host. */
-const MODULES = ['overlay', 'br_netfilter'] as const;
+const MODULES = ['overlay', 'br_netfilter', 'nf_conntrack'] as const;
 
 const SYSCTLS = { 'net.ipv4.ip_forward': '1', 'net.bridge.bridge-nf-call-iptables': '1' } as const;
 
@@ -59,11 +59,19 @@ export function hostsText(now: string, endpoint: { readonly host: EndpointHost }
   return [...lines, `127.0.0.1 ${endpoint.host} ${HOSTS_MARK}`, ''].join('\n');
 }
 
-/** `/etc/hosts` without the endpoint's line. */
+const LOCALHOST_MARK = '# kubewright: kubeadm and the health checks need this name';
+const HAS_LOCALHOST = /^[ \t]*127(\.\d+){3}([ \t]+[^\s#]+)*?[ \t]+localhost(?![^\s#])/im;
+
+/** Adds `localhost` if no line gives it an IPv4 loopback address. It comes first, because the first line of an address decides its name. */
+export function withLocalhost(now: string): string {
+  return HAS_LOCALHOST.test(now) ? now : `127.0.0.1 localhost ${LOCALHOST_MARK}\n${now}`;
+}
+
+/** `/etc/hosts` without kubewright's lines. */
 export function withoutEndpoint(now: string): string {
   return now
     .split('\n')
-    .filter((line) => !line.endsWith(HOSTS_MARK))
+    .filter((line) => !line.endsWith(HOSTS_MARK) && !line.endsWith(LOCALHOST_MARK))
     .join('\n');
 }
 

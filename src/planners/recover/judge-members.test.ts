@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { ListedMember, OwnEtcdFacts } from '../../facts/own-etcd/own-etcd.ts';
 import { judgeMembers } from './judge-members.ts';
 import type { RecoveryObstacle, SeenControlPlane } from './judge-members.ts';
+import { parseOwnEtcd } from '../../facts/own-etcd/own-etcd.ts';
 
 const member = (name: string, isLearner = false): ListedMember => ({ id: `id-${name}`, name, isLearner });
 const THREE = ['cp-1', 'cp-2', 'cp-3'].map((name) => member(name));
@@ -14,6 +15,8 @@ const holds = (name: string, data: string, members: readonly ListedMember[] = TH
   return { name, etcd: { ...NO_DATA, log: { memberId: `id-${name}`, clusterId: 'c', term, committed, last: committed }, isAnswering: members.length > 0, members } };
 };
 const bare = (name: string): SeenControlPlane => ({ name, etcd: NO_DATA });
+/** The reader of the log printed nothing, as without Perl. */
+const unread = (name: string): SeenControlPlane => ({ name, etcd: parseOwnEtcd('size|125000\nlog|\nstatus|\nfree|9000000\n') });
 const silent = (name: string): SeenControlPlane => ({ name, etcd: undefined });
 
 it.each<readonly [what: string, planes: readonly SeenControlPlane[], dead: readonly string[], chosen: string]>([
@@ -37,6 +40,7 @@ it.each<readonly [what: string, planes: readonly SeenControlPlane[], dead: reado
     ['cp-4', 'cp-5'],
     'cp-1',
   ],
+  ['the last one, if the user gives up unreadable data', [holds('cp-1', '2.40'), unread('cp-2'), bare('cp-3')], ['cp-2'], 'cp-1'],
   ['one that does not run', [holds('cp-1', '2.40', []), silent('cp-2'), silent('cp-3')], ['cp-2', 'cp-3'], 'cp-1'],
 ])('etcd continues from %s', (_what, planes, dead, chosen) => {
   expect(judgeMembers(planes, new Set(dead))).toMatchObject({ name: chosen });
@@ -53,6 +57,8 @@ it.each<readonly [planes: readonly SeenControlPlane[], dead: readonly string[], 
     'cp-5 cannot be reached, and may have more recent data than cp-1',
     ['cp-2', 'cp-3', 'cp-4', 'cp-5'],
   ],
+  [[unread('cp-1'), silent('cp-2'), silent('cp-3')], ['cp-2', 'cp-3'], 'etcd has data on cp-1, but', ['cp-2', 'cp-3', 'cp-1']],
+  [[holds('cp-1', '2.40'), unread('cp-2'), bare('cp-3')], [], 'could not read its log', ['cp-2']],
   [[bare('cp-1'), silent('cp-2'), silent('cp-3')], ['cp-2'], 'no control plane that can be reached has data', undefined],
   [[holds('cp-1', '2.40'), silent('cp-2')], ['cp-1', 'cp-2'], '--dead names cp-1, but the machine answers', undefined],
   [[holds('cp-1', '2.40', [member('cp-1', true), member('cp-2')]), silent('cp-2')], ['cp-2'], 'never got a vote', undefined],

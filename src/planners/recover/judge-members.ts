@@ -41,6 +41,8 @@ export function judgeMembers(planes: readonly SeenControlPlane[], dead: Readonly
   const holders = planes.flatMap(({ name, etcd }): readonly Holder[] => (etcd?.log === undefined ? [] : [{ name, log: etcd.log, etcd }]));
   const alive = holders.filter(({ name }) => dead.has(name)).map(({ name }) => name);
   if (alive.length > 0) return obstacle(`--dead names ${listOf(alive, 'and')}, but the machine answers and has data of etcd`, 'run the command again without that flag');
+  const unread = planes.filter(({ name, etcd }) => etcd !== undefined && etcd.log === undefined && etcd.sizeBytes > 0 && !dead.has(name)).map(({ name }) => name);
+  if (unread.length > 0) return unreadLogs(unread, dead);
   const [first] = holders;
   const silent = planes.filter(({ name, etcd }) => etcd === undefined && !dead.has(name)).map(({ name }) => name);
   if (first === undefined) return nothingLeft(silent);
@@ -64,6 +66,12 @@ export function judgeMembers(planes: readonly SeenControlPlane[], dead: Readonly
 
 const RESTORE = 'restore etcd from a backup';
 const namesOf = ({ name }: Holder): string => name;
+
+/** Data with an unreadable log may be the most recent. */
+function unreadLogs(names: readonly string[], dead: ReadonlySet<string>): { readonly obstacle: RecoveryObstacle } {
+  const why = `etcd has data on ${listOf(names, 'and')}, but kubewright could not read its log`;
+  return { obstacle: { why, hint: 'install Perl there if it is missing, and run the command again. If the data is damaged and you give it up', dead: [...dead, ...names] } };
+}
 
 function nothingLeft(silent: readonly string[]): { readonly obstacle: RecoveryObstacle } {
   const hint = silent.length === 0 ? RESTORE : `make ${listOf(silent, 'or')} reachable. If their data is lost too, ${RESTORE}`;

@@ -32,6 +32,7 @@ export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Un
     Object.fromEntries(Object.entries(map).filter(([path]) => files[path]?.type !== 'absent' && !isGone(path)));
   return {
     ...host,
+    ...machineAfter(host, items),
     files,
     units: Object.fromEntries(Object.entries(host.units).map(([unit, now]) => [unit, unitAfter(byPath.get(unit), now)])),
     sysctls: { ...host.sysctls, ...settingsAfter(items) },
@@ -43,6 +44,15 @@ export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Un
     ...(isGone(ETCD_DATA) && { hasEtcdData: false }),
     ...(host.preflight !== undefined && { preflight: { ...host.preflight, links: host.preflight.links.filter(({ name }) => !linksOf(ledger).includes(name)) } }),
   };
+}
+
+/** Swap, SELinux and firewalls are as they were before kubewright. */
+function machineAfter({ platform, machine }: HostFacts, items: readonly LedgerItem[]): Partial<HostFacts> {
+  const isUndone = (subject: string): boolean => items.some(({ what }) => what === subject);
+  const swap = isUndone('swap') ? { platform: { ...platform, isSwapOn: true } } : {};
+  if (machine === undefined) return swap;
+  const firewalls = Object.fromEntries(Object.entries(machine.firewalls).map(([firewall, fact]) => [firewall, isUndone(firewall) ? { ...fact, own: [] } : fact]));
+  return { ...swap, machine: { firewalls, selinux: isUndone('enforce') ? 'enforcing' : machine.selinux, isLabelled: machine.isLabelled && !isUndone('semodule') } };
 }
 
 function restored(item: LedgerItem, now: FileFact): FileFact {

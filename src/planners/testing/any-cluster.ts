@@ -35,6 +35,7 @@ export interface ClusterEntry {
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
   readonly kubelet: Readonly<Record<string, unknown>>;
   readonly metricsServer: boolean;
+  readonly machines?: Readonly<Record<string, unknown>>;
   /** Default: 1.36.3. */
   readonly version?: string;
   readonly podSecurity?: 'baseline';
@@ -115,6 +116,7 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
       kubeProxy: { config: kubeProxy },
       ...(proxy !== undefined && { proxy }),
       registries,
+      machines: entry.machines,
       addons: { metricsServer: { enabled: metricsServer } },
       nodes,
     },

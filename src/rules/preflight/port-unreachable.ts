@@ -3,6 +3,7 @@ import { SHARE_PORT } from '../../model/node-ports.ts';
 import type { Verdict } from '../rule.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { isOpenedByPlan } from './evidence/opened-ports.ts';
 
 const WORDS: Readonly<Record<Exclude<PortTry['outcome'], 'open' | 'deaf'>, string>> = {
   refused: 'was refused, although a program listened there',
@@ -15,8 +16,8 @@ export const portUnreachable = definePreflightRule({
   severity: 'error',
   title: 'other nodes do not reach the ports of the machine',
   why: 'etcd, API servers, kubelets and the pod network use these ports, so joins and pods hang',
-  fix: 'open these ports between the nodes, in the firewalls of machines and network',
-  judge: (view) => [...closed(view), ...unseen(view)],
+  fix: 'open these ports between the nodes, in the firewalls of machines and network. For ufw and firewalld, set spec.machines.firewall: open',
+  judge: (view) => [...closed(view), ...openedLater(view), ...unseen(view)],
 });
 
 /** All tests of ports that the cluster needs, each with the node that ran it. */
@@ -27,8 +28,18 @@ function tries({ network = {} }: PreflightView): readonly (PortTry & { readonly 
 }
 
 function closed(view: PreflightView): readonly Verdict[] {
-  const failed = tries(view).filter(({ outcome }) => outcome !== 'open' && outcome !== 'deaf');
+  const failed = tries(view).filter((each) => each.outcome !== 'open' && each.outcome !== 'deaf' && !isOpenedByPlan(view, each));
   return [...new Set(failed.map(({ to }) => to))].map((node) => ({ node, evidence: failed.filter(({ to }) => to === node).map(tryWords) }));
+}
+
+/** Another firewall on the way would not show. */
+function openedLater(view: PreflightView): readonly Verdict[] {
+  const blocked = tries(view).filter((each) => isOpenedByPlan(view, each));
+  return [...new Set(blocked.map(({ to }) => to))].map((node) => ({
+    node,
+    what: `whether others reach its ports ${portsWords(blocked.filter(({ to }) => to === node))}`,
+    why: 'its firewall blocks them until the plan opens it',
+  }));
 }
 
 function tryWords({ from, protocol, port, outcome }: PortTry & { readonly from: string }): string {

@@ -37,7 +37,8 @@ export interface PreflightInput {
   readonly wide: {
     readonly endpoint: { readonly host: string; readonly port: number };
     readonly proxy?: ClusterWide['proxy'];
-    readonly network: { readonly podCIDR: string; readonly serviceCIDR: string };
+    readonly machines?: ClusterWide['machines'];
+    readonly network: { readonly plugin: ClusterWide['network']['plugin']; readonly policy?: 'enabled' | 'disabled'; readonly podCIDR: string; readonly serviceCIDR: string };
   };
   readonly parts: PartLists;
   readonly nodes: readonly ExpectedNode[];

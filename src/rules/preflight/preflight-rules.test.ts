@@ -10,7 +10,7 @@ import { laneId } from '../../plan/plan.ts';
 import { preflightNodes, readyHost, readyInput, withFact, withPreflight, withMachine, withNetwork } from '../testing/preflight-bare.ts';
 import { preflightCases } from '../testing/preflight-cases.ts';
 import { harmlessLeftovers, leftoverCases } from '../testing/preflight-leftover-cases.ts';
-import { distributionCases, distributionReports } from '../testing/preflight-distribution-cases.ts';
+import { distributionCases, distributionReports, prepared } from '../testing/preflight-distribution-cases.ts';
 import { harmlessUpgrades, unseenUpgrades, upgradeCases } from '../testing/preflight-upgrade-cases.ts';
 import type { PreflightInput } from './preflight-input.ts';
 import { preflightFindings, preflightProbes, preflightRules } from './preflight-rules.ts';
@@ -169,7 +169,7 @@ describe('what could not be seen', () => {
         platform: { ...platform, container: 'lxc' },
         ...(preflight !== undefined && { preflight: { ...preflight, kernelFeatures: {} } }),
       })),
-      { node: 'w-1', what: 'kernel features overlay, br_netfilter, nf_conntrack, vxlan' },
+      { node: 'w-1', what: 'kernel features overlay, br_netfilter, nf_conntrack, vxlan, nft_compat, xt_comment, ip_set, xt_set' },
     ],
     ['the network, without perl', { ...readyInput, network: { ...readyInput.network, 'w-1': unknown('there is no perl') } }, { node: 'w-1', why: 'there is no perl' }],
     [
@@ -184,6 +184,25 @@ describe('what could not be seen', () => {
     expect(result.unknown).toMatchObject([unseen]);
   });
 });
+
+describe('a port behind a firewall', () => {
+  const behind = (own: readonly string[]): PreflightInput => ({
+    ...withNetwork('w-1', ({ ports }) => ({ ports: ports.map((each) => (each.to === 'cp-1' && each.port === 6443 ? { ...each, outcome: 'silent' } : each)) })),
+    snapshot: withMachine('cp-1', () => ({ machine: { firewalls: { ufw: { own, others: [] } }, selinux: 'disabled', isLabelled: false } })).snapshot,
+  });
+  const codes = (input: PreflightInput): readonly string[] => preflightFindings(input).findings.map(({ code }) => code);
+
+  it('is no error if the plan opens it', () =>
+    expect(preflightFindings(prepared(behind(['6443/tcp from 10.0.0.12'])))).toMatchObject({
+      findings: [],
+      unknown: [{ node: 'cp-1', why: 'its firewall blocks them until the plan opens it' }],
+    }));
+  it('is an error if the file leaves the firewall as it is', () => expect(codes(behind([]))).toEqual(['port-unreachable']));
+  it('is an error if the rules admit the node already', () => expect(codes(prepared(behind(['6443/tcp from 10.0.0.0/24'])))).toEqual(['port-unreachable']));
+});
+
+it('swap gives nothing to say if the plan turns it off', () =>
+  expect(preflightFindings(prepared(withMachine('w-1', ({ platform }) => ({ platform: { ...platform, isSwapOn: true } }))))).toEqual(nothing));
 
 describe('rules', () => {
   it('have a code of their own, and all that a person needs', () => {

@@ -65,6 +65,8 @@ import { twinMac } from './twin-mac.ts';
 import { twinMachineId } from './twin-machine-id.ts';
 import { twinProductUuid } from './twin-product-uuid.ts';
 import { twinSshHostKey } from './twin-ssh-host-key.ts';
+import { cloudSetupEnabled } from './cloud-setup-enabled.ts';
+import { runtimeReplaced } from './runtime-replaced.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -96,6 +98,7 @@ export const preflightRules: readonly PreflightRule[] = [
   remains,
   cniConfigFirst,
   programsInTheWay,
+  runtimeReplaced,
   programShadowed,
   servicesLeft,
   unitOverridden,
@@ -111,6 +114,7 @@ export const preflightRules: readonly PreflightRule[] = [
   mtuTooSmall,
   rangeOverRoute,
   defaultRouteMissing,
+  cloudSetupEnabled,
   packetsRejected,
   notWritable,
   notExecutable,

@@ -1,25 +1,18 @@
 import { defineMachineRule } from './preflight-rule.ts';
 
-const PERMISSIVE = 'run setenforce 0, and write SELINUX=permissive into /etc/selinux/config';
-
 export const selinuxEnforcing = defineMachineRule({
   code: 'selinux-enforcing',
-  severity: 'warning',
-  grades: 'it is an error if the policy restricts HAProxy to web ports',
+  severity: 'error',
+  grades: 'with spec.machines.selinux: label, it is a notice',
   title: 'SELinux is in enforcing mode',
-  why: 'kubewright sets no SELinux labels, so the policy may deny files to the runtime and to pods, and the port to HAProxy',
-  fix: `${PERMISSIVE}, as kubeadm's documentation recommends. Or continue with --allow, which is untested`,
-  judgeMachine: ({ preflight: { isSelinuxEnforcing, isHaproxyConfined } }) => {
+  why: "systemd may not start kubewright's programs without their label, and HAProxy may use only web ports",
+  fix: "set spec.machines.selinux: label, which keeps the mode. Or set it to permissive, as kubeadm's documentation recommends",
+  judgeMachine: ({ host: { platform }, preflight: { isSelinuxEnforcing } }, { wide: { machines } }) => {
     if (!isSelinuxEnforcing) return [];
     const evidence = ['/sys/fs/selinux/enforce says 1'];
-    if (!isHaproxyConfined) return [{ evidence }];
-    return [
-      {
-        severity: 'error',
-        title: 'SELinux denies HAProxy the port of the API endpoint',
-        evidence: [...evidence, 'its boolean haproxy_connect_any is off'],
-        fix: `${PERMISSIVE}, as kubeadm's documentation recommends. Or run setsebool -P haproxy_connect_any on, and continue with --allow. The policy may still deny other things`,
-      },
-    ];
+    if (platform.container !== 'none') return [{ evidence, fix: "use a VM, or change the mode on the container's host. kubewright never changes the kernel from a container" }];
+    if (machines?.selinux === undefined) return [{ evidence }];
+    const fix = 'nothing to do. No cluster was tested in this mode. If a step fails, ausearch -m avc shows what the policy denied';
+    return machines.selinux === 'label' ? [{ evidence, severity: 'notice', title: 'SELinux stays in enforcing mode, and the plan sets labels', fix }] : [];
   },
 });

@@ -1,5 +1,6 @@
 import { SHARE_PORT } from '../../model/node-ports.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { isOpenedByPlan } from './evidence/opened-ports.ts';
 
 /** Only a notice, because the cluster does not need the port. */
 export const sharingPrevented = definePreflightRule({
@@ -8,9 +9,9 @@ export const sharingPrevented = definePreflightRule({
   title: 'other nodes cannot download files from the machine',
   why: 'your workstation then sends the same files several times, which takes longer over a slow line',
   fix: `open port ${SHARE_PORT}/tcp between the nodes, and stop other programs on it`,
-  judge: ({ network = {} }) => {
-    const tries = Object.entries(network).flatMap(([from, facts]) => (facts.state === 'known' ? facts.value.ports.map((each) => ({ ...each, from })) : []));
-    const failed = tries.filter(({ port, outcome }) => port === SHARE_PORT && outcome !== 'open');
+  judge: (view) => {
+    const tries = Object.entries(view.network ?? {}).flatMap(([from, facts]) => (facts.state === 'known' ? facts.value.ports.map((each) => ({ ...each, from })) : []));
+    const failed = tries.filter((each) => each.port === SHARE_PORT && each.outcome !== 'open' && !isOpenedByPlan(view, each));
     return [...new Set(failed.map(({ to }) => to))].map((node) => {
       const own = failed.filter(({ to }) => to === node);
       const isTaken = own.some(({ outcome }) => outcome === 'deaf');

@@ -37,7 +37,7 @@ function withoutPackage(name: string, lacking: string): PreflightInput {
 
 const fromBundle = (from: PreflightInput['packages']['from']): PreflightInput['packages'] => ({ from });
 
-const clockAt = (ms: number): PreflightInput => withPreflight('cp-3', ['clock|1795613769658', `clock|${ms}`]);
+const clockAt = (ms: number): PreflightInput => withPreflight('cp-3', ['clock|1795613769.658', `clock|${(ms / 1000).toFixed(3)}`]);
 const NOW_MS = 1_795_613_769_658;
 
 /** Problems of one of four machines. */
@@ -226,6 +226,16 @@ export const preflightCases: readonly PreflightCase[] = [
     'w-1',
     'chain input of nftables table inet filter drops by default',
   ],
-  ['SELinux', withPreflight('w-1', ['selinux|', 'selinux|1']), 'selinux-enforcing', 'warning', 'w-1', 'says 1'],
+  ['SELinux', withPreflight('w-1', ['selinux|', 'selinux|1']), 'selinux-enforcing', 'error', 'w-1', 'says 1'],
+  ['nm-cloud-setup', withPreflight('w-1', ['', 'cloudsetup|nm-cloud-setup.timer']), 'cloud-setup-enabled', 'warning', 'w-1', 'nm-cloud-setup.timer is enabled'],
+  [
+    'a containerd from its archive',
+    withPreflight('w-1', ['', 'runtime|/etc/containerd/config.toml']),
+    'runtime-replaced',
+    'warning',
+    'w-1',
+    'replaces /etc/containerd/config.toml',
+  ],
+  ['a kernel without ipsets', withPreflight('w-1', ['ip_set|yes', 'ip_set|no']), 'kernel-feature-missing', 'error', 'w-1', 'network policies'],
   ['swap', platform('w-1', { isSwapOn: true }), 'swap-on', 'warning', 'w-1', '/proc/swaps'],
 ];

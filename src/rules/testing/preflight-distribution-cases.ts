@@ -42,10 +42,19 @@ const rpmsWithoutHaproxy = Object.fromEntries(Object.entries(writtenRpms).filter
 const fromBundle: PreflightInput['packages'] = { from: { osId: 'debian', osVersion: '12' } };
 const installed = Object.fromEntries(everyHostPackage.map((name) => [name, '1']));
 
+const STOCK_RHEL: readonly Change[] = [BY_DNF, ['selinux|', 'selinux|1'], ['nft_compat|yes', 'nft_compat|no'], ['', 'firewall|firewalld.service']];
+const UFW_ON: readonly Change[] = [['', 'firewall|ufw.service\nfirewall|chain INPUT of nftables table ip filter\nfirewall|chain FORWARD of nftables table ip6 filter']];
+
+/** The same, with a cluster file that permits all changes to machines. */
+export function prepared(input: PreflightInput): PreflightInput {
+  const firewall = { nodeNetworks: [], otherNodes: { members: input.nodes.map(({ address }) => address) }, apiClients: [] };
+  return { ...input, wide: { ...input.wide, machines: { swap: 'disable', selinux: 'label', kernelModules: 'install', firewall } } };
+}
+
 /** Findings that depend on the distribution of a machine. */
 export const distributionCases: readonly PreflightCase[] = [
-  untried('Ubuntu 24.04', 'it is Ubuntu 24.04.2 LTS, which is untested'),
-  untried('Ubuntu 22.04', 'which is untested'),
+  ...(['Ubuntu 22.04', 'Ubuntu 24.04', 'Ubuntu 26.04'] as const).map((system): PreflightCase => [system, withSystem(system), 'os-untried', 'notice', 'w-1', 'an imitation']),
+  untried('Rocky Linux 10', 'which is untested', BY_DNF),
   untried('Rocky Linux 9', 'it is Rocky Linux 9.4 (Blue Onyx), which is untested', BY_DNF),
   untried('AlmaLinux 9', 'which is untested', BY_DNF),
   untried('CentOS Stream 9', 'which is untested', BY_DNF),
@@ -63,7 +72,7 @@ export const distributionReports: readonly (readonly [what: string, input: Prefl
     'Debian 10',
     withSystem('Debian 10'),
     [
-      ['os-unsupported', 'error', 'use one of these: Debian 12 and 13. Untested: Ubuntu 22.04 and 24.04, RHEL 9'],
+      ['os-unsupported', 'error', 'use one of these: Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04. Untested: RHEL'],
       ['kernel-unsupported', 'warning', 'install a kernel 6.x'],
     ],
   ],
@@ -84,34 +93,32 @@ export const distributionReports: readonly (readonly [what: string, input: Prefl
     ],
   ],
   [
-    'RHEL 9 as it is installed: a firewall, SELinux',
-    withSystem('Rocky Linux 9', [BY_DNF, ['selinux|', 'selinux|1'], ['', 'haproxybool|0 0\nfirewall|firewalld.service']]),
+    'RHEL 10 as it is installed: a firewall, SELinux, few modules',
+    withSystem('Rocky Linux 10', STOCK_RHEL),
     [
       ['os-untried', 'warning', 'continue with --allow'],
-      [
-        'firewall-active',
-        'warning',
-        'firewall-cmd --permanent --zone=trusted --add-source=10.0.0.11 --add-source=10.0.0.12 --add-source=10.0.0.13 --add-source=10.0.0.21 --add-source=10.244.0.0/16 --add-source=10.96.0.0/16 && firewall-cmd --reload',
-      ],
-      ['selinux-enforcing', 'error', 'setsebool -P haproxy_connect_any on'],
+      ['kernel-feature-missing', 'error', 'spec.machines.kernelModules: install, or run dnf install kernel-modules-extra-6.12.0-55.12.1.el10_0.x86_64'],
+      ['firewall-active', 'warning', 'spec.machines.firewall: open'],
+      ['selinux-enforcing', 'error', 'spec.machines.selinux: label'],
     ],
   ],
   [
-    'RHEL 9 whose SELinux lets HAProxy use any port',
-    withSystem('RHEL 9', [BY_DNF, ['selinux|', 'selinux|1'], ['', 'haproxybool|1 1']]),
+    'the same, if the file lets kubewright prepare it',
+    prepared(withSystem('Rocky Linux 10', STOCK_RHEL)),
     [
       ['os-untried', 'warning', 'continue with --allow'],
-      ['selinux-enforcing', 'warning', 'setenforce 0'],
+      ['selinux-enforcing', 'notice', 'nothing to do'],
     ],
   ],
   [
     'Ubuntu with its firewall on',
-    withSystem('Ubuntu 24.04', [['', 'firewall|ufw.service']]),
+    withSystem('Ubuntu 24.04', UFW_ON),
     [
-      ['os-untried', 'warning', 'continue with --allow'],
-      ['firewall-active', 'warning', 'ufw allow from 10.244.0.0/16 && ufw route allow from 10.244.0.0/16'],
+      ['os-untried', 'notice', 'nothing to do'],
+      ['firewall-active', 'warning', 'spec.machines.firewall: open'],
     ],
   ],
+  ['the same, if the file lets kubewright open it', prepared(withSystem('Ubuntu 26.04', UFW_ON)), [['os-untried', 'notice', 'nothing to do']]],
   [
     "RHEL 9 that lacks a package, and a bundle, whose packages are Debian's",
     { ...withInstalled(withSystem('Rocky Linux 9', [BY_DNF], { packages: rpmsWithoutHaproxy })), packages: fromBundle },

@@ -12,6 +12,7 @@ import { checkPools, checkRoles } from './pools.ts';
 import { checkProxy } from './proxy.ts';
 import { checkSecrets } from './secrets.ts';
 import { checkVersion } from './version.ts';
+import { checkNodeNetworks } from './machines.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -32,6 +33,7 @@ export const allChecks: readonly Check[] = [
   checkCertSans,
   checkComponentsOnWorkers,
   checkLabelsAndTaints,
+  checkNodeNetworks,
   checkProxy,
   checkDistribution,
   checkSecrets,

@@ -1,0 +1,83 @@
+import { firewallKey } from '../../facts/machine/machine-keys.ts';
+import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
+import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
+import { HAS_POLICIES, POLICIES, UFW_COMMENT, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { recordState } from '../../shell/machine-shell.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { count } from '../../util/count.ts';
+import type { Kind } from '../kind.ts';
+import { withHost } from '../predict.ts';
+
+/** Changes kubewright's rules in a running firewall. ufw stores them itself. firewalld gets them at boot from the files of its policies, which come first in the step. */
+export interface FirewallRulesAction {
+  readonly kind: 'firewall-rules';
+  readonly firewall: Firewall;
+  readonly add: readonly FirewallRule[];
+  readonly remove: readonly FirewallRule[];
+}
+
+const partsOf = (rules: readonly FirewallRule[]): readonly RuleParts[] => rules.flatMap((rule) => partsOfRule(rule) ?? []);
+
+/** New rules come before the user's, which may deny everything else. */
+function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
+  const comment = verb === 'prepend' ? ['comment', UFW_COMMENT] : [];
+  if (rule.chain === 'forward') return command('ufw', 'route', verb, 'allow', rule.side, rule.range, ...comment);
+  return command('ufw', verb, 'allow', 'proto', rule.protocol, 'from', rule.range, 'to', 'any', 'port', rule.port, ...comment);
+}
+
+/** ufw skips a rule without an error if it has one for the same packets with another action. */
+function ufwCheck(rule: RuleParts): string {
+  const ends = rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any 0.0.0.0/0` : `0.0.0.0/0 any ${rule.range}`;
+  const tuple = rule.chain === 'forward' ? `route:allow[^ ]* any any ${ends}` : `allow[^ ]* ${rule.protocol} ${rule.port} ${ends}`;
+  return `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${UFW_RULES} || { echo ${quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`)}; exit 1; }`;
+}
+
+function richRule(rule: RuleParts): string {
+  if (rule.chain === 'forward') return `rule family="ipv4" ${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`;
+  return `rule family="ipv4" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
+}
+
+/** One call for each policy, because each takes half a second. A rule that is there already causes only a warning. */
+function firewalldCommands(verb: 'add' | 'remove', rules: readonly FirewallRule[]): readonly string[] {
+  return Object.entries(POLICIES).flatMap(([chain, policy]) => {
+    const flags = partsOf(rules).flatMap((rule) => (rule.chain === chain ? [`--${verb}-rich-rule=${richRule(rule)}`] : []));
+    return flags.length === 0 ? [] : [command('firewall-cmd', '-q', '--policy', policy, ...flags)];
+  });
+}
+
+function commandsOf({ firewall, add, remove }: FirewallRulesAction): readonly string[] {
+  if (firewall === 'firewalld') return [...firewalldCommands('add', add), ...firewalldCommands('remove', remove)];
+  return [...partsOf(add).map((rule) => ufwCommand('prepend', rule)), ...partsOf(remove).map((rule) => ufwCommand('delete', rule))];
+}
+
+export const firewallRulesKind: Kind<FirewallRulesAction> = {
+  words: ({ firewall, add, remove }) =>
+    `${[...(add.length === 0 ? [] : [`add ${count(add.length, 'rule')}`]), ...(remove.length === 0 ? [] : [`remove ${count(remove.length, 'rule')}`])].join(' and ')} in ${firewall}`,
+  details: (action) => ({
+    command: [...(action.firewall === 'firewalld' ? ['firewall-cmd --reload   # only if it has not loaded the policies yet'] : []), ...commandsOf(action)].join('\n'),
+  }),
+  probes: () => [{ probe: 'machine' }],
+  progress: ({ firewall, add, remove }, reading) => {
+    const fact = reading.read(firewallKey(firewall));
+    if (fact.state !== 'known') return 'unknown';
+    const own = new Set(fact.value?.own);
+    return add.every((rule) => own.has(rule)) && !remove.some((rule) => own.has(rule)) ? 'done' : 'absent';
+  },
+  script: (action) => ({
+    shell: [
+      recordState(action.firewall),
+      // firewalld makes new policies only at a reload. That drops rules that the user has not made permanent, so later changes do without it.
+      ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || firewall-cmd -q --reload`] : []),
+      ...commandsOf(action),
+      ...(action.firewall === 'ufw' ? partsOf(action.add).map(ufwCheck) : []),
+    ].join('\n'),
+    inputs: [],
+  }),
+  predict: ({ firewall, add, remove }, view) =>
+    withHost(view, ({ machine }) => {
+      if (machine === undefined) return {};
+      const { own = [], others = [] } = machine.firewalls[firewall] ?? {};
+      const gone = new Set(remove);
+      return { machine: { ...machine, firewalls: { ...machine.firewalls, [firewall]: { own: sortedRules([...own.filter((rule) => !gone.has(rule)), ...add]), others } } } };
+    }),
+};

@@ -1,0 +1,73 @@
+import type { Firewall, FirewallRule } from '../../model/firewall-rules.ts';
+import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
+import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, UFW_MARK, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { HAS_SELINUX_MODULE, PROGRAMS_DIR, SELINUX_MODE } from '../../shell/machine-shell.ts';
+import { linesOf } from '../observe/sections.ts';
+
+/** The rules of an active firewall that have the form of kubewright's. */
+export interface FirewallFact {
+  readonly own: readonly FirewallRule[];
+  /** The user made these. kubewright neither repeats nor removes them. */
+  readonly others: readonly FirewallRule[];
+}
+
+/** The parts of a machine that `spec.machines` lets kubewright change. */
+export interface MachineState {
+  /** Only active ones. */
+  readonly firewalls: { readonly [F in Firewall]?: FirewallFact };
+  readonly selinux: 'disabled' | 'permissive' | 'enforcing';
+  /** kubewright's module of SELinux is installed, and all its programs have their label. */
+  readonly isLabelled: boolean;
+}
+
+/** Shell that prints what `parseMachineState` reads. It changes nothing. */
+export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; sed -n 's/^### tuple ### /ufw|/p' ${UFW_RULES}; }
+${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; for p in ${Object.values(POLICIES).join(' ')}; do firewall-cmd --policy $p --list-rich-rules | sed 's/^/firewalld|/'; done; }
+[ -e ${SELINUX_MODE} ] && {
+  printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
+  ${HAS_SELINUX_MODULE} && [ -z "$(restorecon -inRv ${PROGRAMS_DIR})" ] && echo 'labelled|yes'
+}`;
+
+export function parseMachineState(text: string): MachineState {
+  const lines = linesOf(text);
+  const of = (kind: string): readonly string[] => lines.flatMap((line) => (line.startsWith(`${kind}|`) ? [line.slice(kind.length + 1)] : []));
+  const isOwn = (tuple: string): boolean => tuple.endsWith(` ${UFW_MARK}`);
+  const ufw = {
+    own: rulesIn(of('ufw').filter(isOwn), ufwRule),
+    others: rulesIn(
+      of('ufw').filter((tuple) => !isOwn(tuple)),
+      ufwRule,
+    ),
+  };
+  const [mode] = of('selinux');
+  return {
+    firewalls: {
+      ...(of('active').includes('firewalld') && { firewalld: { own: rulesIn(of('firewalld'), richRule), others: [] } }),
+      ...(of('active').includes('ufw') && { ufw }),
+    },
+    selinux: mode === undefined ? 'disabled' : mode === '1' ? 'enforcing' : 'permissive',
+    isLabelled: of('labelled').length > 0,
+  };
+}
+
+function rulesIn(lines: readonly string[], read: (line: string) => string): readonly FirewallRule[] {
+  return sortedRules(lines.map(read).filter((rule) => partsOfRule(rule) !== undefined));
+}
+
+const ANYWHERE = '0.0.0.0/0';
+
+/** ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION. An action that logs has a suffix, and a rule for one interface has it in its direction. */
+function ufwRule(tuple: string): string {
+  const [action = '', protocol, port, to, sourcePort, from, direction] = tuple.split(' ');
+  if (sourcePort !== 'any' || direction !== 'in') return '';
+  if (/^allow(_|$)/.test(action)) return to === ANYWHERE ? `${port}/${protocol} from ${from}` : '';
+  if (!/^route:allow(_|$)/.test(action) || protocol !== 'any' || port !== 'any') return '';
+  if (to === ANYWHERE) return `forward from ${from}`;
+  return from === ANYWHERE ? `forward to ${to}` : '';
+}
+
+function richRule(line: string): string {
+  const [, side, range, port, protocol] = /^rule family="ipv4" (source|destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$/.exec(line) ?? [];
+  if (side === undefined) return '';
+  return `${port === undefined ? 'forward' : `${port}/${protocol}`} ${side === 'source' ? 'from' : 'to'} ${range}`;
+}

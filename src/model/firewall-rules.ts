@@ -1,0 +1,70 @@
+import { compareStrings } from '../util/canonical-json.ts';
+import type { ClusterWide, Role } from './cluster.ts';
+import { API_SERVER_PORT } from './cluster.ts';
+import type { FirewallSettings } from './machines.ts';
+import type { NodePort, PortSettings } from './node-ports.ts';
+import { portsOf, sharePort } from './node-ports.ts';
+import { isWithinRange } from './ranges.ts';
+
+export const firewalls = ['firewalld', 'ufw'] as const;
+export type Firewall = (typeof firewalls)[number];
+
+/** A rule that accepts packets: `6443/tcp from 10.0.0.1`, `forward from 10.244.0.0/16` or `forward to 10.244.0.0/16`. */
+export type FirewallRule = string;
+
+export type RuleParts =
+  | { readonly chain: 'input'; readonly port: string; readonly protocol: string; readonly range: string }
+  | { readonly chain: 'forward'; readonly side: 'from' | 'to'; readonly range: string };
+
+const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?)$/;
+
+/** Undefined if the text is no rule. The parts contain only digits, letters, dots and a slash. */
+export function partsOfRule(rule: FirewallRule): RuleParts | undefined {
+  const [, port, protocol = '', side, range] = RULE.exec(rule) ?? [];
+  if (range === undefined) return undefined;
+  return port === undefined ? { chain: 'forward', side: side === 'to' ? 'to' : 'from', range } : { chain: 'input', port, protocol, range };
+}
+
+/** A node that the rules must admit. */
+export interface Peer {
+  readonly role: Role;
+  readonly address: string;
+}
+
+interface RuleSettings extends PortSettings {
+  readonly network: PortSettings['network'] & Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR'>;
+}
+
+/** ufw shows a range of one address as the address. */
+const inputRule = ({ port, protocol }: Pick<NodePort, 'port' | 'protocol'>, range: string): FirewallRule => `${port}/${protocol} from ${range.replace(/\/32$/, '')}`;
+
+/** Rules for a node of this role. `peers`: the control planes, and nodes that the settings do not contain. */
+export function rulesFor(role: Role, wide: RuleSettings, { nodeNetworks, otherNodes, apiClients }: FirewallSettings, peers: readonly Peer[]): readonly FirewallRule[] {
+  const { podCIDR, serviceCIDR } = wide.network;
+  const controlPlanes = peers.filter((peer) => peer.role === 'control-plane').map(({ address }) => address);
+  const nodes = [...nodeNetworks, ...otherNodes.members, ...peers.map(({ address }) => address)];
+  const sourcesOf = (port: NodePort): readonly string[] => {
+    if (port.from !== 'all') return port.from === 'control-plane' ? controlPlanes : [];
+    // Packets of pods reach their own node with the address of the pod.
+    const pods = port.protocol === 'tcp' && port !== sharePort ? [podCIDR] : [];
+    return [...nodes, ...pods, ...(port.port === API_SERVER_PORT ? apiClients : [])];
+  };
+  const input = [...portsOf(role, wide), sharePort].flatMap((port) => widest(sourcesOf(port)).map((range) => inputRule(port, range)));
+  return sortedRules([...input, `forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`]);
+}
+
+/** Leaves out sources that another one contains. */
+function widest(sources: readonly string[]): readonly string[] {
+  const ranges = sources.filter((source) => source.includes('/') && !source.endsWith('/32'));
+  return sources.filter((source) => !ranges.some((range) => range !== source && isWithinRange(source, range)));
+}
+
+export function sortedRules(rules: readonly FirewallRule[]): readonly FirewallRule[] {
+  return [...new Set(rules)].sort(compareStrings);
+}
+
+/** Whether one of the rules lets this address reach the port. */
+export function admits(rules: readonly FirewallRule[], address: string, { port, protocol }: Pick<NodePort, 'port' | 'protocol'>): boolean {
+  const start = `${port}/${protocol} from `;
+  return rules.some((rule) => rule.startsWith(start) && isWithinRange(address, rule.slice(start.length)));
+}

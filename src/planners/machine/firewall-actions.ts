@@ -1,0 +1,69 @@
+import type { Action } from '../../actions/action.ts';
+import { fileAction } from '../../actions/kinds/file.ts';
+import { clusterKey, fileKey } from '../../facts/keys.ts';
+import { firewallKey } from '../../facts/machine/machine-keys.ts';
+import type { NodeContext, Role } from '../../model/cluster.ts';
+import type { Firewall, FirewallRule, Peer } from '../../model/firewall-rules.ts';
+import { firewalls, rulesFor, sortedRules } from '../../model/firewall-rules.ts';
+import { parseReported } from '../../model/reported.ts';
+import type { LaneId, Planned } from '../../plan/plan.ts';
+import type { Scene } from '../scene.ts';
+import { laneOfNode } from '../scene.ts';
+import { goal } from '../step-types.ts';
+import { POLICY_PATHS, policyFiles } from './machine-files.ts';
+
+/** Nodes that leave or move keep working at the address in their Node object, until the plan deletes it. */
+const registeredKey = clusterKey(
+  'roles and addresses of the nodes',
+  ({ nodes }): readonly Peer[] =>
+    Object.values(nodes).flatMap(({ isControlPlane, internalIPs }) => {
+      const address = parseReported('address', internalIPs[0]);
+      return address === undefined ? [] : [{ role: isControlPlane ? 'control-plane' : 'worker', address }];
+    }),
+  (peers) => peers.map(({ address }) => address).join(' '),
+);
+
+/** The rules of a role at this point of the plan. */
+export function wantedRules({ board, wide }: Scene, role: Role, { controlPlanes }: Pick<NodeContext, 'controlPlanes'>): readonly FirewallRule[] {
+  const settings = wide.machines?.firewall;
+  if (settings === undefined) return [];
+  const planes = controlPlanes.members.map(({ address }): Peer => ({ role: 'control-plane', address }));
+  return rulesFor(role, wide, settings, [...planes, ...(board.read(undefined, registeredKey) ?? [])]);
+}
+
+/**
+ * - `open`: adds missing rules.
+ * - `close`: removes those of kubewright's rules that are not wanted.
+ * - `lend`: like `open`, for a machine that this plan resets. The reset was planned from its ledger, so this changes no file, and no firewall without kubewright's rules.
+ */
+type Change = 'open' | 'close' | 'lend';
+
+/** Actions for the active firewalls of a machine. */
+export function ruleActions(scene: Scene, lane: LaneId, wanted: readonly FirewallRule[], change: Change): readonly Planned<Action>[] {
+  const { board } = scene;
+  return firewalls.flatMap((firewall) => {
+    const now = board.read(lane, firewallKey(firewall));
+    if (now === undefined || (change !== 'open' && now.own.length === 0)) return [];
+    const [present, needed] = [new Set([...now.own, ...now.others]), new Set(wanted)];
+    const add = change === 'close' ? [] : wanted.filter((rule) => !present.has(rule));
+    const remove = change === 'close' ? now.own.filter((rule) => !needed.has(rule)) : [];
+    if (change === 'close' && remove.length === 0) return [];
+    const stored = change === 'close' ? now.own.filter((rule) => needed.has(rule)) : sortedRules([...now.own, ...add]);
+    const files = change === 'lend' ? [] : storeActions(scene, lane, firewall, stored);
+    return [...files, ...(add.length + remove.length === 0 ? [] : [goal({ kind: 'firewall-rules', firewall, add, remove })])];
+  });
+}
+
+function storeActions({ board }: Scene, lane: LaneId, firewall: Firewall, rules: readonly FirewallRule[]): readonly Planned<Action>[] {
+  if (firewall !== 'firewalld') return [];
+  return policyFiles(rules).map(({ path, mode, text }) =>
+    goal(fileAction({ path, mode, owner: 'root:root', content: board.texts.contentOf(text) }, board.read(lane, fileKey(path)))),
+  );
+}
+
+/** Opens the firewalls of a machine that is not a member yet. */
+export function firewallActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+  if (scene.wide.machines?.firewall === undefined) return [];
+  scene.board.look({ probe: 'machine' }, ...POLICY_PATHS.map((path) => ({ probe: 'file', path, text: true }) as const));
+  return ruleActions(scene, laneOfNode(context), wantedRules(scene, context.node.role, context), 'open');
+}

@@ -1,0 +1,23 @@
+/** Succeeds if ufw filters packets. Its unit is "active (exited)" also while ufw is off, which is the default of Ubuntu. */
+export const IS_UFW_ACTIVE = `{ systemctl is-active -q ufw.service && grep -qsiE '^ENABLED=["'"'"']?yes' /etc/ufw/ufw.conf; }`;
+
+export const IS_FIREWALLD_ACTIVE = 'systemctl is-active -q firewalld.service';
+
+/** kubewright's rules have this comment in ufw. Its file of rules shows comments in hexadecimal. */
+export const UFW_COMMENT = 'kubewright';
+export const UFW_MARK = 'comment=6b756265777269676874';
+export const UFW_RULES = '/etc/ufw/user.rules';
+
+/** kubewright's policies in firewalld, by the packets that they see. A name has at most 17 characters. */
+export const POLICIES = { input: 'kubewright-input', forward: 'kubewright-pods' } as const;
+
+export const HAS_POLICIES = `{ ${IS_FIREWALLD_ACTIVE} && firewall-cmd --get-policies | grep -qw ${POLICIES.input}; }`;
+
+/** Removes all of kubewright's rules, also if ufw is off by now. A line has ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION COMMENT. */
+export const UFW_RULES_AWAY = `rules=$(sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p' ${UFW_RULES})
+printf '%s\\n' "$rules" | while read -r action protocol port to _ from _; do
+  case $action in
+    allow) ufw delete allow proto "$protocol" from "$from" to "$to" port "$port" < /dev/null ;;
+    route:allow) ufw route delete allow from "$from" to "$to" < /dev/null ;;
+  esac
+done`;
