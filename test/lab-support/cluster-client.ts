@@ -80,8 +80,13 @@ export async function deployWithClient(lab: TestLab, directory: string): Promise
   const machines = await raiseLab(lab);
   await writeClusterFile(lab.name, clusterFile);
   await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
+  return watchWithClient(machines, directory);
+}
+
+/** Starts the client on the first worker of the cluster whose file is in the directory. */
+export async function watchWithClient(machines: readonly Machine[], directory: string): Promise<Watched> {
   const kubeconfig = join(directory, 'kubeconfig');
-  await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
+  await mustKubewright(['kubeconfig', '-f', join(directory, 'cluster.yaml'), '--out', kubeconfig]);
   const operator = { program: await cachedKubectl(), kubeconfig };
   await startClient(
     operator,

@@ -41,8 +41,6 @@ export const RESET_LAB: TestLab = { name: 'kwreset', subnet: '10.88.236.0/24', c
 export const FIGURES_LAB: TestLab = { name: 'kwfigures', subnet: '10.88.223.0/24', controlPlanes: 3, workers: 1 };
 /** For other releases of Kubernetes than the default one. */
 export const RELEASE_LAB: TestLab = { name: 'kwrelease', subnet: '10.88.242.0/24', controlPlanes: 3, workers: 1 };
-/** For nodes that later get a proxy and mirrors. */
-export const PROXY_LAB: TestLab = { name: 'kwproxy', subnet: '10.88.243.0/24', controlPlanes: 3, workers: 1 };
 
 /** For machines that download programs and images themselves. */
 export const PULL_LAB: TestLab = { name: 'kwpull', subnet: '10.88.244.0/24', controlPlanes: 3, workers: 1 };
@@ -65,9 +63,6 @@ export const CONTROL_PLANES_LAB: TestLab = { name: 'kwplanes', subnet: '10.88.25
 /** For workers that join. */
 export const WORKERS_LAB: TestLab = { name: 'kwworkers', subnet: '10.88.254.0/24', controlPlanes: 1, workers: 7 };
 
-/** For settings that change while the cluster runs. */
-export const SETTINGS_LAB: TestLab = { name: 'kwsettings', subnet: '10.88.248.0/24', controlPlanes: 3, workers: 1 };
-
 /** For an upgrade to the next minor version. */
 export const UPGRADE_LAB: TestLab = { name: 'kwupgrade', subnet: '10.88.251.0/24', controlPlanes: 3, workers: 2 };
 
@@ -80,26 +75,8 @@ export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/
 /** For an upgrade that fails and is killed. Three of the control planes replace the others before it. */
 export const TROUBLED_UPGRADE_LAB: TestLab = { name: 'kwkillup', subnet: '10.88.229.0/24', controlPlanes: 6, workers: 2 };
 
-/** For backups. */
-export const BACKUP_LAB: TestLab = { name: 'kwbackup', subnet: '10.88.241.0/24', controlPlanes: 3, workers: 0 };
-
 /** For snapshots that a control plane uploads. */
 export const UPLOAD_LAB: TestLab = { name: 'kwupload', subnet: '10.88.213.0/24', controlPlanes: 1, workers: 0 };
-
-/** For expired certificates. */
-export const CERTIFICATES_LAB: TestLab = { name: 'kwcerts', subnet: '10.88.240.0/24', controlPlanes: 3, workers: 1 };
-
-/** For new CAs. */
-export const CA_LAB: TestLab = { name: 'kwcas', subnet: '10.88.226.0/24', controlPlanes: 3, workers: 1 };
-
-/** For a new service account key. */
-export const SA_KEY_LAB: TestLab = { name: 'kwsakey', subnet: '10.88.215.0/24', controlPlanes: 3, workers: 1 };
-
-/** For the loss of two of three control planes. */
-export const RECOVER_LAB: TestLab = { name: 'kwrecover', subnet: '10.88.237.0/24', controlPlanes: 3, workers: 1 };
-
-/** For a backup that replaces the cluster on its own machines. */
-export const REPLACE_LAB: TestLab = { name: 'kwreplace', subnet: '10.88.219.0/24', controlPlanes: 3, workers: 1 };
 
 /** For machines that share files. */
 export const SHARING_LAB: TestLab = { name: 'kwsharing', subnet: '10.88.235.0/24', controlPlanes: 3, workers: 3 };

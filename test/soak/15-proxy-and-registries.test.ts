@@ -16,10 +16,11 @@ import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
 import { startProbePods } from '../lab-support/probe-pods.ts';
 import { environmentOf, processStarts } from '../lab-support/process-starts.ts';
 import { failed, inWords, sampleDuring } from '../lab-support/samples.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { startRegistry } from '../lab-support/small-registry.ts';
 import type { SmallRegistry } from '../lab-support/small-registry.ts';
-import { PROXY_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
+import { writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const REGISTRY = 'registry.example.internal';
@@ -36,7 +37,7 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');
   const passwordFile = join(directory, 'password');
-  const gateway = gatewayOf(PROXY_LAB.subnet);
+  const gateway = gatewayOf(SAVED_LAB.subnet);
   let machines: readonly Machine[] = [];
   let registry: SmallRegistry;
   let proxy: ForwardProxy;
@@ -45,12 +46,9 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
   let pods: ReadonlyMap<string, string>;
 
   beforeAll(async () => {
-    await clearLab(PROXY_LAB);
-    machines = await raiseLab(PROXY_LAB);
+    machines = await startSavedCluster(clusterFile);
     servers.push((registry = await startRegistry(directory, gateway)));
     servers.push((proxy = await startForwardProxy(gateway, registry.host)));
-    await writeClusterFile(PROXY_LAB.name, clusterFile);
-    await mustKubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
     const kubeconfig = join(directory, 'admin.conf');
     await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
     operator = { program: await cachedKubectl(), kubeconfig };
@@ -58,13 +56,13 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
   });
 
   afterAll(async () => {
-    await clearLab(PROXY_LAB);
+    await stopSavedCluster();
     for (const server of servers) server.close();
   });
 
   /** Applies the cluster file with these settings while clients use the cluster. Returns the ids of the steps in the order in which they ended. */
   const change = async (settings: object): Promise<readonly string[]> => {
-    await writeClusterFile(PROXY_LAB.name, clusterFile, {}, settings);
+    await writeClusterFile(SAVED_LAB.name, clusterFile, {}, settings);
     const { result, samples } = await sampleDuring<Ended>(() => kubewright(['apply', '-f', clusterFile, '--yes', '-o', 'json']), 500, everythingOf({ machines, operator, pods }));
     for (const secret of [FIRST, SECOND].flatMap((password) => [password, basic(password)])) expect(`${result.stdout}${result.stderr}`).not.toContain(secret);
     expect(result.exitCode, `${result.stdout.slice(-3000)}\n${result.stderr}`).toBe(0);

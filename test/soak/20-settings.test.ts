@@ -6,8 +6,9 @@ import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { argumentsOf, processStarts, startTimesOf } from '../lab-support/process-starts.ts';
 import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { SETTINGS_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
+import { writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
@@ -62,7 +63,7 @@ describe('changed settings of a running cluster', () => {
   }
 
   const applied = async (ofAll: object, ofNode: Readonly<Record<string, object>> = {}): Promise<Restarted> => {
-    await writeClusterFile(SETTINGS_LAB.name, clusterFile, ofNode, ofAll);
+    await writeClusterFile(SAVED_LAB.name, clusterFile, ofNode, ofAll);
     return restartedBy(() => apply('--no-verify'));
   };
 
@@ -80,15 +81,12 @@ describe('changed settings of a running cluster', () => {
   }
 
   beforeAll(async () => {
-    await clearLab(SETTINGS_LAB);
-    machines = await raiseLab(SETTINGS_LAB);
-    await writeClusterFile(SETTINGS_LAB.name, clusterFile);
-    await apply();
+    machines = await startSavedCluster(clusterFile);
   });
 
-  afterAll(() => clearLab(SETTINGS_LAB));
+  afterAll(stopSavedCluster);
 
-  it('a cluster that has just been created has nothing to change', async () => expect(await stepsLeft()).toEqual([]));
+  it('the cluster has nothing to change', async () => expect(await stepsLeft()).toEqual([]));
 
   it('a flag restarts only its component, on one control plane after another', async () => {
     expect(await applied({ controlPlane: FLAG })).toEqual({
@@ -102,7 +100,7 @@ describe('changed settings of a running cluster', () => {
   });
 
   it('a flag with which the component does not start changes nothing, and the reason is told', async () => {
-    await writeClusterFile(SETTINGS_LAB.name, clusterFile, {}, { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': 'many' } } } });
+    await writeClusterFile(SAVED_LAB.name, clusterFile, {}, { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': 'many' } } } });
     const { exitCode, stdout, stderr } = await kubewright(['apply', '--yes', ...words]);
     expect([exitCode !== 0, `${stdout}${stderr}`.includes('many')], `${stdout}\n${stderr}`).toEqual([true, true]);
     for (const name of ['cp-1', 'cp-2', 'cp-3']) expect((await argumentsOf(machine(name), 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');

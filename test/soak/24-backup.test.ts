@@ -7,9 +7,10 @@ import type { CertificateListJson } from '../../src/contract/certificate-list.ts
 import { pollUntil } from '../../src/util/poll.ts';
 import { mustKubewright, startKubewright } from '../lab-support/kubewright.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { keysOf, leaksOn } from '../lab-support/secret-search.ts';
-import { BACKUP_LAB, clearLab, journalDirectory, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
+import { journalDirectory } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
@@ -29,16 +30,13 @@ describe('a backup', () => {
   let words: readonly string[] = [];
 
   beforeAll(async () => {
-    await clearLab(BACKUP_LAB);
-    machines = await raiseLab(BACKUP_LAB);
-    await writeClusterFile(BACKUP_LAB.name, clusterFile);
-    await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
+    machines = (await startSavedCluster(clusterFile)).filter(({ role }) => role === 'control-plane');
     const key = await generateX25519Identity();
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
     words = ['backup', '--out', backups, '--recipient', await identityToRecipient(key), '-f', clusterFile, '--output', 'json'];
   });
 
-  afterAll(() => clearLab(BACKUP_LAB));
+  afterAll(stopSavedCluster);
 
   const backUp = async (): Promise<BackupJson> => JSON.parse((await mustKubewright(words)).stdout) as BackupJson;
   const verify = async (path: string): Promise<BackupCheckJson> =>
@@ -53,12 +51,12 @@ describe('a backup', () => {
     const made: BackupJson[] = [];
     while (!isDone) made.push(await backUp());
     await writing;
-    for (const { path } of made) expect(await verify(path)).toMatchObject({ cluster: BACKUP_LAB.name, unchecked: [] });
+    for (const { path } of made) expect(await verify(path)).toMatchObject({ cluster: SAVED_LAB.name, unchecked: [] });
     expect(await left()).toEqual(machines.map(() => ''));
     for (const machine of machines) expect(await leaksOn(machine, secrets, since)).toEqual([]);
     const files = [
       ...readdirSync(backups).map((name) => join(backups, name)),
-      ...readdirSync(journalDirectory(BACKUP_LAB.name)).map((name) => join(journalDirectory(BACKUP_LAB.name), name)),
+      ...readdirSync(journalDirectory(SAVED_LAB.name)).map((name) => join(journalDirectory(SAVED_LAB.name), name)),
     ];
     for (const file of files) expect(secrets.filter((secret) => readFileSync(file).includes(secret))).toEqual([]);
   });

@@ -6,8 +6,8 @@ import { etcdMembers } from '../lab-support/etcd.ts';
 import { keepFigures } from '../lab-support/figures.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../lab-support/on-machine.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { RECOVER_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s';
@@ -18,22 +18,19 @@ const WATCHED_MS = 40_000;
 /** Each test continues with the cluster of the test before. */
 describe('a cluster that has lost two of three control planes', () => {
   const file = join(scratchDirectory(), 'cluster.yaml');
-  const words = ['recover', '-f', file, '--yes', '--allow', `recover=${RECOVER_LAB.name}`];
+  const words = ['recover', '-f', file, '--yes', '--allow', `recover=${SAVED_LAB.name}`];
   let machines: readonly Machine[];
   const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
 
   beforeAll(async () => {
-    await clearLab(RECOVER_LAB);
-    machines = await raiseLab(RECOVER_LAB);
-    await writeClusterFile(RECOVER_LAB.name, file);
-    await mustKubewright(['apply', '-f', file, '--yes', '--no-verify']);
+    machines = await startSavedCluster(file);
   });
 
-  afterAll(async () => clearLab(RECOVER_LAB));
+  afterAll(stopSavedCluster);
 
   it('hears that a machine that starts would be enough', async () => {
     await read(named('cp-2'), `for n in $(seq 20); do ${KUBECTL} create configmap before-$n --from-literal=n=$n; done`);
-    await Promise.all(['cp-2', 'cp-3'].map((name) => mustKubewright(['lab', 'cut', `${RECOVER_LAB.name}/${name}`])));
+    await Promise.all(['cp-2', 'cp-3'].map((name) => mustKubewright(['lab', 'cut', `${SAVED_LAB.name}/${name}`])));
     const { exitCode, stderr } = await kubewright(words);
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('It is enough to start one of cp-2 and cp-3') as string });
   });
@@ -56,7 +53,7 @@ describe('a cluster that has lost two of three control planes', () => {
 
   it('has no endpoint that leads to the old members when they return', async () => {
     await read(named('cp-1'), `${KUBECTL} create configmap after --from-literal=n=1`);
-    await Promise.all(['cp-2', 'cp-3'].map((name) => mustKubewright(['lab', 'start', `${RECOVER_LAB.name}/${name}`])));
+    await Promise.all(['cp-2', 'cp-3'].map((name) => mustKubewright(['lab', 'start', `${SAVED_LAB.name}/${name}`])));
     const until = performance.now() + WATCHED_MS;
     while (performance.now() < until) {
       const answers = await askEach(

@@ -7,8 +7,8 @@ import { expireKubelets } from '../lab-support/expire-kubelets.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../lab-support/on-machine.ts';
 import { processStarts } from '../lab-support/process-starts.ts';
+import { startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { CERTIFICATES_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s';
@@ -37,13 +37,10 @@ describe('certs renew', () => {
   };
 
   beforeAll(async () => {
-    await clearLab(CERTIFICATES_LAB);
-    machines = await raiseLab(CERTIFICATES_LAB);
-    await writeClusterFile(CERTIFICATES_LAB.name, clusterFile);
-    await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
+    machines = await startSavedCluster(clusterFile);
   });
 
-  afterAll(() => clearLab(CERTIFICATES_LAB));
+  afterAll(stopSavedCluster);
 
   it('brings a cluster back whose certificates have all expired, kubelets too', async () => {
     await askEach(controlPlanes(), (each) => read(each, SHORTEN));

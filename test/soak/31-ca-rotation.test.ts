@@ -7,8 +7,8 @@ import { kubewright, mustKubewright, startKubewright } from '../lab-support/kube
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { cachedKubectl, kubectl, kubectlJson, tryKubectl } from '../lab-support/operator-kubectl.ts';
 import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { CA_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 interface Pod {
@@ -16,7 +16,7 @@ interface Pod {
   readonly spec: { readonly nodeName: string };
 }
 
-const YES = ['--yes', '--allow', `rotate-ca=${CA_LAB.name}`];
+const YES = ['--yes', '--allow', `rotate-ca=${SAVED_LAB.name}`];
 const CA = '/etc/kubernetes/pki/ca.crt';
 
 /** A client in a pod asks for a name, an HTTP service and the API ten times a second. Meanwhile, the CAs of the cluster are replaced, and kubewright is killed three times. */
@@ -72,10 +72,7 @@ describe('certs rotate-ca', () => {
   const casOf = async (): Promise<readonly string[]> => [...new Set((await askEach(machines, (machine) => read(machine, `grep -c BEGIN ${CA}; sha256sum < ${CA}`))).values())];
 
   beforeAll(async () => {
-    await clearLab(CA_LAB);
-    machines = await raiseLab(CA_LAB);
-    await writeClusterFile(CA_LAB.name, clusterFile);
-    await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
+    machines = await startSavedCluster(clusterFile);
     await login();
     await startClient(
       operator,
@@ -87,7 +84,7 @@ describe('certs rotate-ca', () => {
     fromMs = Date.now();
   });
 
-  afterAll(() => clearLab(CA_LAB));
+  afterAll(stopSavedCluster);
 
   it('first lets every node trust both CAs, though the tool is killed while a control plane changes', async () => {
     await killAt('step.started', 'cp-2/trust-new-ca');

@@ -9,8 +9,8 @@ import { etcdMembers } from '../lab-support/etcd.ts';
 import { keepFigures } from '../lab-support/figures.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { REPLACE_LAB as LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s';
@@ -29,10 +29,7 @@ describe('a backup replaces the cluster on its machines', () => {
     );
 
   beforeAll(async () => {
-    await clearLab(LAB);
-    machines = await raiseLab(LAB);
-    await writeClusterFile(LAB.name, file);
-    await mustKubewright(['apply', '-f', file, '--yes', '--no-verify']);
+    machines = await startSavedCluster(file);
     await on('cp-1', 'create namespace shop', 'create -n shop secret generic password --from-literal=word=xyzzy', `create -n shop deployment web --image=${IMAGE} --replicas=2`);
     const key = await generateX25519Identity();
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
@@ -47,18 +44,18 @@ describe('a backup replaces the cluster on its machines', () => {
     );
   });
 
-  afterAll(() => clearLab(LAB));
+  afterAll(stopSavedCluster);
 
-  const restore = (): readonly string[] => ['restore', backup, '--identity', identity, '-f', file, '--yes', '--allow', `restore=${LAB.name}`];
+  const restore = (): readonly string[] => ['restore', backup, '--identity', identity, '-f', file, '--yes', '--allow', `restore=${SAVED_LAB.name}`];
 
   it('only if the user names the cluster', async () => {
     const { exitCode, stderr } = await kubewright(restore());
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 5, stderr: expect.stringContaining(`--allow replace=${LAB.name}`) as string });
+    expect({ exitCode, stderr }).toMatchObject({ exitCode: 5, stderr: expect.stringContaining(`--allow replace=${SAVED_LAB.name}`) as string });
     expect((await getNodes(machines[0]!)).isGood).toBe(true);
   });
 
   it('with its objects, and without anything from after it', async () => {
-    const ended = await kubewright([...restore(), '--allow', `replace=${LAB.name}`]);
+    const ended = await kubewright([...restore(), '--allow', `replace=${SAVED_LAB.name}`]);
     expect(ended, `${ended.stdout}\n${ended.stderr}`).toMatchObject({ exitCode: 0 });
     keepFigures('restore-in-place', { seconds: Math.round(ended.seconds) });
     expect(ended.stdout + ended.stderr).toContain('later/unknown-');

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlanJson } from '../../src/contract/plan.ts';
-import { deployWithClient, reportOfClient } from '../lab-support/cluster-client.ts';
+import { reportOfClient, watchWithClient } from '../lab-support/cluster-client.ts';
 import { kubewright, mustKubewright, startKubewright } from '../lab-support/kubewright.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { kubectl } from '../lab-support/operator-kubectl.ts';
 import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
+import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { SA_KEY_LAB, clearLab } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const KEYS = '/etc/kubernetes/pki';
@@ -22,16 +22,7 @@ describe('certs rotate-sa-key', () => {
   /** Made before, and valid for longer than the test takes. */
   let before = '';
 
-  const rotate = (...words: readonly string[]): readonly string[] => [
-    'certs',
-    'rotate-sa-key',
-    '-f',
-    clusterFile,
-    '--yes',
-    '--allow',
-    `rotate-sa-key=${SA_KEY_LAB.name}`,
-    ...words,
-  ];
+  const rotate = (...words: readonly string[]): readonly string[] => ['certs', 'rotate-sa-key', '-f', clusterFile, '--yes', '--allow', `rotate-sa-key=${SAVED_LAB.name}`, ...words];
   const newToken = async (): Promise<string> => (await kubectl(operator, '-n', 'default', 'create', 'token', 'default', '--duration=2h')).trim();
   const controlPlanes = (): readonly Machine[] => machines.filter(({ role }) => role === 'control-plane');
   /** The status with which each API server answers a request with this token. */
@@ -42,11 +33,12 @@ describe('certs rotate-sa-key', () => {
   };
 
   beforeAll(async () => {
-    ({ machines, operator, fromMs } = await deployWithClient(SA_KEY_LAB, directory));
+    machines = await startSavedCluster(join(directory, 'cluster.yaml'));
+    ({ operator, fromMs } = await watchWithClient(machines, directory));
     before = await newToken();
   });
 
-  afterAll(() => clearLab(SA_KEY_LAB));
+  afterAll(stopSavedCluster);
 
   it('accepts old and new tokens after the tool was killed while some API servers sign with the new key', async () => {
     const { child, ended } = startKubewright(rotate('-o', 'json'), {
