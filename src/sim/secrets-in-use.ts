@@ -1,6 +1,7 @@
 import type { EncryptionKey } from '../model/encryption-config.ts';
 import { encryptionKeysIn } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
+import { keepRecent } from '../util/keep-recent.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
@@ -9,10 +10,13 @@ const LOOK_EVERY_MS = 60_000;
 const SPREAD_MS = 17_000;
 
 const idOf = ({ name, secret }: EncryptionKey): string => `${name} ${secret}`;
+/** The simulation asks for the keys of each API server at every moment. */
+const recent = keepRecent<readonly string[]>(20);
 
 /** The keys that the API server on this machine has loaded. */
 export function keysInUse({ memory }: SimMachine): readonly string[] {
-  return (encryptionKeysIn(memory.encryption?.text ?? '') ?? []).map(idOf);
+  const text = memory.encryption?.text ?? '';
+  return recent(text, () => (encryptionKeysIn(text) ?? []).map(idOf));
 }
 
 /** Simulates clients that constantly write a Secret through each API server, and read all Secrets through each one. An unreadable Secret is a violation. */
