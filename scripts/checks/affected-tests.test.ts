@@ -5,9 +5,9 @@ const FILES: Readonly<Record<string, string>> = {
   'src/model/quorum.ts': '',
   'src/model/quorum.test.ts': "import { quorum } from './quorum.ts';",
   'src/model/types.test.ts': "import type {\n  Quorum,\n} from './quorum.ts';",
-  'src/planners/join.ts': "import { quorum } from '../model/quorum.ts';\nimport './cycle.ts';",
+  'src/planners/nodes/join.ts': "import { quorum } from '../model/quorum.ts';\nimport './cycle.ts';",
   'src/planners/cycle.ts': "import './join.ts';",
-  'src/planners/join.test.ts': "import { join } from './join.ts';",
+  'src/planners/nodes/join.test.ts': "import { join } from './join.ts';",
   'src/cli/deploy/apply.ts': "export const load = () => import('../planners/join.ts');",
   'src/cli/deploy/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
   'src/cli/testing/recorded/plan.json': '',
@@ -17,7 +17,7 @@ const FILES: Readonly<Record<string, string>> = {
 const affected = (...changed: readonly string[]) => affectedTests(changed, Object.keys(FILES), (path) => FILES[path]!);
 
 it('follows imports outwards, also lazy ones, but not imports of types, and needs no lab', () => {
-  expect(affected('src/model/quorum.ts')).toEqual([['src/model/quorum.test.ts'], ['src/planners/join.test.ts'], ['src/cli/deploy/apply.test.ts']]);
+  expect(affected('src/model/quorum.ts')).toEqual([['src/model/quorum.test.ts'], ['src/planners/nodes/join.test.ts'], ['src/cli/deploy/apply.test.ts']]);
 });
 
 it.each([

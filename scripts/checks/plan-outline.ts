@@ -1,6 +1,6 @@
 import { kindOf } from '../../src/actions/kinds.ts';
-import type { RefusedStep } from '../../src/planners/draft-board.ts';
-import type { DeployPlan } from '../../src/planners/step-types.ts';
+import type { RefusedStep } from '../../src/planners/board/draft-board.ts';
+import type { DeployPlan } from '../../src/planners/board/step-types.ts';
 
 /** Larger plans come from measurements, and their order would take long to compute. */
 const MOST_STEPS = 300;

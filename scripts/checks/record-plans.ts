@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { DraftBoard } from '../../src/planners/draft-board.ts';
+import { DraftBoard } from '../../src/planners/board/draft-board.ts';
 import { outlineOf } from './plan-outline.ts';
 
 const MARK = Symbol.for('kubewright.recordsPlans');

@@ -4,7 +4,7 @@ import type { LedgerItem } from '../facts/ledger/ledger-facts.ts';
 import { isAsBefore, isChangedByOthers } from '../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../plan/plan.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
-import { goal } from '../planners/step-types.ts';
+import { goal } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Action } from './action.ts';
 import { DRIFTED_EXIT } from './kind.ts';

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NO_LEDGER, hasPreflight, isAsBefore, wasFilled } from '../facts/ledger/ledger-facts.ts';
 import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
-import { goal } from '../planners/step-types.ts';
+import { goal } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import { OURS, OWNER, giveBack, hostForTest, itemAt, put, values, write } from './testing/ledger-steps.ts';
 import type { FakeRoot } from './testing/run-compiled.ts';

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { CA_ROTATION_DIR } from '../facts/ca-rotation.ts';
 import { CLUSTER_CA, PKI_DIR } from '../facts/kubernetes-paths.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import type { AttemptEnd } from './deployment.ts';
 import { applyOn, loadedOf, planOn, rotateCaOn, rotateCaUntil } from './deployment.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { checkWellFormed } from '../app/plans/plan-json.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { laneId } from '../plan/plan.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { plainEntry, clusterOf } from '../planners/testing/any-cluster.ts';
 import { cases } from '../planners/testing/cases.ts';
 import { applyOn, loadedOf } from './deployment.ts';

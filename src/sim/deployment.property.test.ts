@@ -3,7 +3,7 @@ import type { Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { anyClusterEntry, clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { JOIN_MARK } from '../shell/remote-paths.ts';
 import type { Hooks } from './deployment.ts';

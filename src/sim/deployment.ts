@@ -25,7 +25,7 @@ import { decodeJournal, encodeRecord, isJournalled } from '../engine/journal.ts'
 import { digestOfCluster } from '../model/cluster-digest.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { SaKeyGoal } from '../planners/rotate/plan-sa-key-rotation.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';

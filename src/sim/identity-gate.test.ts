@@ -4,7 +4,7 @@ import { judgeGate } from '../app/gates/judge-gate.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { unknown } from '../plan/fact.ts';
 import { laneId } from '../plan/plan.ts';
-import { identityOf } from '../planners/join.ts';
+import { identityOf } from '../planners/nodes/join.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { expectedOf } from '../rules/verify/expected-cluster.ts';
 import { applyOn, loadedOf } from './deployment.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { applyOn, loadedOf, planOn, rotateOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';

@@ -4,7 +4,7 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS, SA_ROTATION_DIR } from '../facts/sa-keys.ts';
 import { publicKeyBlocks } from '../model/pem.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import type { AttemptEnd, Command } from './deployment.ts';
 import { applyOn, loadedOf, planOn, rotateCaOn, rotateSaKeyOn, rotateSaKeyUntil } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';

@@ -9,7 +9,7 @@ import { known, unknown } from '../plan/fact.ts';
 import type { LaneId } from '../plan/plan.ts';
 import { laneId } from '../plan/plan.ts';
 import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
-import type { DeployStep } from '../planners/step-types.ts';
+import type { DeployStep } from '../planners/board/step-types.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
 import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';

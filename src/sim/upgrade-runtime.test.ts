@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';

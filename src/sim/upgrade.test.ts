@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import type { DeployPlan } from '../planners/step-types.ts';
+import type { DeployPlan } from '../planners/board/step-types.ts';
 import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';

@@ -1,6 +1,6 @@
 import { parseAllDocuments } from 'yaml';
 import { expect, it, test } from 'vitest';
-import { planDeploy } from '../../src/planners/plan-deploy.ts';
+import { planDeploy } from '../../src/planners/deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
 import { benchmarkRows } from './benchmark-table.ts';

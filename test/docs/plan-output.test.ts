@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toJson } from '../../src/app/plans/plan-json.ts';
 import { minors } from '../../src/catalogue/catalogue.ts';
-import { planDeploy } from '../../src/planners/plan-deploy.ts';
+import { planDeploy } from '../../src/planners/deploy/plan-deploy.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
 import { paintFor } from '../../src/render/paint.ts';
 import { renderPlan } from '../../src/render/plan.ts';

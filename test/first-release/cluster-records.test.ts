@@ -8,10 +8,10 @@ import { configMapsOf } from '../../src/facts/observe/parse-cluster.ts';
 import { parseLock } from '../../src/facts/observe/parse-lock.ts';
 import { parseLockFile } from '../../src/hosts/run-outcome.ts';
 import { appliedSettings, defaultsOfCluster } from '../../src/planners/changes/cluster-record.ts';
-import { DraftBoard } from '../../src/planners/draft-board.ts';
+import { DraftBoard } from '../../src/planners/board/draft-board.ts';
 import { decideWhatGoes } from '../../src/planners/reset/what-goes.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
-import { livingSnapshot, withCluster } from '../../src/planners/testing/living.ts';
+import { livingSnapshot, withCluster } from '../../src/planners/testing/running.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 
 const recorded = (name: string): string => readFileSync(join(import.meta.dirname, 'recorded', name), 'utf8');

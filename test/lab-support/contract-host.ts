@@ -7,7 +7,7 @@ import type { View } from '../../src/facts/snapshot.ts';
 import type { Host, HostRunEvent, RunRequest } from '../../src/hosts/host.ts';
 import { unknown } from '../../src/plan/fact.ts';
 import type { LaneId } from '../../src/plan/plan.ts';
-import type { DeployStep } from '../../src/planners/step-types.ts';
+import type { DeployStep } from '../../src/planners/board/step-types.ts';
 import { asksCluster } from '../../src/sim/asks-cluster.ts';
 import { meansErrors } from './means-effects.ts';
 import { predictAll, predictionErrors } from './predicted-facts.ts';

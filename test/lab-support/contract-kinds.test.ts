@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { actionKinds } from '../../src/actions/kinds.ts';
-import { planDeploy } from '../../src/planners/plan-deploy.ts';
+import { planDeploy } from '../../src/planners/deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
 import { KINDS_AFTER_DEPLOYMENT, KINDS_ELSEWHERE } from './contract-kinds.ts';

@@ -5,7 +5,7 @@ import type { Remaining } from '../lab-support/attempts.ts';
 import { auditedFrom, errorsOf, findingsOf } from '../lab-support/audit.ts';
 import type { Audited } from '../lab-support/audit.ts';
 import { nodesOf } from '../lab-support/cluster-objects.ts';
-import { mendedTests } from '../lab-support/kubeadm/mended-tests.ts';
+import { mendedTests } from '../lab-support/kubeadm/repaired-tests.ts';
 import { STORY_LAB } from '../lab-support/kubeadm/story-lab.ts';
 import { nameInPods, successesFor } from '../lab-support/kubeadm/story-tests.ts';
 import { awaitWell, beginStory } from '../lab-support/kubeadm/story.ts';

@@ -8,7 +8,7 @@ import { podsOf } from '../lab-support/cluster-objects.ts';
 import type { SeenPod } from '../lab-support/cluster-objects.ts';
 import { isOfSomebody, requestsSince } from '../lab-support/kubeadm/api-audit-log.ts';
 import type { ApiRequest } from '../lab-support/kubeadm/api-audit-log.ts';
-import { mendedTests } from '../lab-support/kubeadm/mended-tests.ts';
+import { mendedTests } from '../lab-support/kubeadm/repaired-tests.ts';
 import { STORY_LAB } from '../lab-support/kubeadm/story-lab.ts';
 import { nameInPods, successesFor } from '../lab-support/kubeadm/story-tests.ts';
 import { advertised, apiEndpoints, awaitWell, beginStory } from '../lab-support/kubeadm/story.ts';

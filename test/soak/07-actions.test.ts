@@ -9,7 +9,7 @@ import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { openFleet } from '../../src/app/look/open-fleet.ts';
 import { planCluster } from '../../src/app/deploy/plan-cluster.ts';
 import { laneId } from '../../src/plan/plan.ts';
-import { goal } from '../../src/planners/step-types.ts';
+import { goal } from '../../src/planners/board/step-types.ts';
 import { ContractRecord, contractFleet } from '../lab-support/contract-host.ts';
 import { KINDS_ELSEWHERE } from '../lab-support/contract-kinds.ts';
 import { leaveHalfJoined } from '../lab-support/half-joined.ts';

@@ -18,8 +18,8 @@ import type { Slot } from '../../src/plan/plan.ts';
 import type { ApiUpstream } from '../../src/planners/files/api-proxy.ts';
 import { hostsText } from '../../src/planners/files/system.ts';
 import type { FlagEdit } from '../../src/planners/repair/manifest-edit.ts';
-import type { Scene } from '../../src/planners/scene.ts';
-import type { OwnServer } from '../../src/planners/step-types.ts';
+import type { Scene } from '../../src/planners/deploy/planning.ts';
+import type { OwnServer } from '../../src/planners/board/step-types.ts';
 import type { AuditView } from '../../src/rules/audit/audit-view.ts';
 import { passForeign } from '../../src/rules/audit/pass-foreign.ts';
 

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { goal } from '../../planners/step-types.ts';
+import { goal } from '../../planners/board/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action } from '../action.ts';
 import { FakeRoot } from './run-compiled.ts';

@@ -3,8 +3,8 @@ import { etcdBridgeArtifacts, uploadArtifacts } from '../../artifacts/artifact.t
 import { AppError } from '../../errors/app-error.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
-import type { DeployInput } from '../../planners/plan-deploy.ts';
-import { plansEtcdBridge, plannedParts } from '../../planners/plan-deploy.ts';
+import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { plansEtcdBridge, plannedParts } from '../../planners/deploy/plan-deploy.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource } from './artifact-source.ts';
 

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { UnstartedMember } from '../../planners/unstarted-members.ts';
+import type { UnstartedMember } from '../../planners/nodes/unstarted-members.ts';
 import type { Purpose } from '../flow/purpose.ts';
 
 /** As in `--allow unstarted-member=10.0.0.14`. The member has no name, so its address stands for it. */

@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { laneId } from '../../plan/plan.ts';
-import { deployProbes } from '../../planners/plan-deploy.ts';
+import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
 import { artifactRefsOf, foretoldArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';

@@ -3,7 +3,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
 import { knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
-import { planDeploy } from '../../planners/plan-deploy.ts';
+import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';

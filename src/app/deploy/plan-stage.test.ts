@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
-import { livingSnapshot } from '../../planners/testing/living.ts';
+import { livingSnapshot } from '../../planners/testing/running.ts';
 import { withVersion } from '../../planners/testing/with-version.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';

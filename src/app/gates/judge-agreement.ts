@@ -5,7 +5,7 @@ import { sectionsOf } from '../../facts/observe/sections.ts';
 import { parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
 import { MEMBER_LIST_SCRIPT } from '../../facts/upgrade/member-list.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { Gate } from '../../planners/step-types.ts';
+import type { Gate } from '../../planners/board/step-types.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import type { Fleet } from '../look/observe-fleet.ts';

@@ -3,7 +3,7 @@ import { unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
-import type { Gate } from '../../planners/step-types.ts';
+import type { Gate } from '../../planners/board/step-types.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { identityFindings, identityProbes } from '../../rules/verify/verify-rules.ts';
 import type { ClusterReader } from '../look/cluster-reader.ts';

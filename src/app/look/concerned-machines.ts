@@ -1,8 +1,8 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
-import { isOnlyJoins } from '../../planners/only-joins.ts';
-import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import { isOnlyJoins } from '../../planners/deploy/only-joins.ts';
+import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { Fleet } from './observe-fleet.ts';
 
 /** Nodes of the file that were not looked at. */

@@ -7,7 +7,7 @@ import { parseReported } from '../../model/reported.ts';
 import { laneId } from '../../plan/plan.ts';
 import { formerMachine } from '../../planners/changes/departures.ts';
 import { lanesToUndo } from '../../planners/changes/sort-changes.ts';
-import { removalProbes } from '../../planners/remove-node.ts';
+import { removalProbes } from '../../planners/removal/remove-node.ts';
 import type { Fleet } from './observe-fleet.ts';
 import { observeSettled } from './observe-settled.ts';
 import type { SettleContext } from './observe-settled.ts';

@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { checkPlan } from '../../plan/check-plan.ts';
 import type { Content, Slot, SlotId, TextRef } from '../../plan/plan.ts';
 import { effectOf } from './step-effect.ts';
-import type { DeployPlan, DeployStep, Gate } from '../../planners/step-types.ts';
+import type { DeployPlan, DeployStep, Gate } from '../../planners/board/step-types.ts';
 
 /** Throws if the needs and slots of a plan do not fit, which is a defect. `given`: slots whose values come with the run. */
 export function checkWellFormed(plan: DeployPlan, given?: ReadonlySet<SlotId>): void {

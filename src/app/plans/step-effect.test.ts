@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
-import { goal } from '../../planners/step-types.ts';
+import { goal } from '../../planners/board/step-types.ts';
 import { effectOf } from './step-effect.ts';
 
 const data = { path: ETCD_DATA, what: 'tree', existed: false, backup: '', was: '', written: [], now: '1', digest: '' } as const;

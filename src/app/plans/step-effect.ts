@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
-import type { DeployStep } from '../../planners/step-types.ts';
+import type { DeployStep } from '../../planners/board/step-types.ts';
 
 /** The effect of a step on users of the cluster, for programs that read a plan. */
 export interface StepEffect {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { laneId } from '../../plan/plan.ts';
-import { goal } from '../../planners/step-types.ts';
-import type { DeployStep } from '../../planners/step-types.ts';
+import { goal } from '../../planners/board/step-types.ts';
+import type { DeployStep } from '../../planners/board/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { transferSize } from './transfer-size.ts';
 

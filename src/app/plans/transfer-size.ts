@@ -1,5 +1,5 @@
 import type { BlobRef } from '../../actions/kind.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { wantedFiles } from '../sharing/wanted-files.ts';
 
 export interface TransferSize {

@@ -3,7 +3,7 @@ import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { parseLock } from '../../facts/observe/parse-lock.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import { refuseBlockedDrains } from './refuse-blocked-drains.ts';
 
 const pod = (name: string) => ({

@@ -6,7 +6,7 @@ import type { Budget, DrainedPod } from '../../facts/decisions/blocked-evictions
 import type { LockFact } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import { needsDrain } from '../../planners/changes/departures.ts';
-import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import { OWN_DIRECTORY } from '../../facts/section-script.ts';
 import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 

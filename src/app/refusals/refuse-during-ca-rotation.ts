@@ -3,7 +3,7 @@ import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 
 /** kubeadm writes a manifest with which the controller manager does not start while there are two CAs. */
 const OF_KUBEADM: readonly string[] = ['kubeadm-join', 'kubeadm-upgraded', 'kubeadm-manifest'];

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
-import { livingSnapshot } from '../../planners/testing/living.ts';
+import { livingSnapshot } from '../../planners/testing/running.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { refuseWhatCannotBe } from './refuse-plan.ts';
 

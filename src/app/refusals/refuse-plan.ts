@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { UnknownFact } from '../../plan/fact.ts';
-import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { quote } from '../../shell/quote.ts';
 import { unseenLines } from '../look/unseen-fact.ts';

@@ -1,7 +1,7 @@
 import { kindOf } from '../../actions/kinds.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';

@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { DeployAnswer } from '../../planners/plan-deploy.ts';
+import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import { checkMemberConsents } from '../consents/member-consents.ts';
 import { checkRemovalConsents } from '../consents/removal-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';

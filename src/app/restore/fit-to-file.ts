@@ -6,7 +6,7 @@ import { known } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
 import { defaultsOfCluster } from '../../planners/changes/cluster-record.ts';
 import { listChanges } from '../../planners/changes/list-changes.ts';
-import { DraftBoard } from '../../planners/draft-board.ts';
+import { DraftBoard } from '../../planners/board/draft-board.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { OpenedBackup } from './open-backup.ts';

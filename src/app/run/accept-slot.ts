@@ -6,7 +6,7 @@ import type { ActionEvent } from '../../engine/ports.ts';
 import type { HostRunEvent } from '../../hosts/host.ts';
 import { acceptReported } from '../../model/reported.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DeployStep } from '../../planners/step-types.ts';
+import type { DeployStep } from '../../planners/board/step-types.ts';
 
 type FromHost = Extract<HostRunEvent, { readonly type: 'slot.provided' }>;
 

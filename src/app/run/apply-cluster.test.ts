@@ -6,7 +6,7 @@ import type { RunEvent } from '../../engine/events.ts';
 import { bareHost } from '../../facts/bare-host.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { applyCluster } from './apply-cluster.ts';
 import type { ApplyOutcome } from './apply-cluster.ts';
 import { readJournal } from './journal-file.ts';

@@ -3,7 +3,7 @@ import type { Cluster, SecretSource } from '../../model/cluster.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
-import type { IsContent } from '../../planners/scene.ts';
+import type { IsContent } from '../../planners/deploy/planning.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { sha256 } from '../../util/sha256.ts';

@@ -9,7 +9,7 @@ import type { ActionEvent, RunFence, Outputs } from '../../engine/ports.ts';
 import type { Host, RunRequest } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DeployStep } from '../../planners/step-types.ts';
+import type { DeployStep } from '../../planners/board/step-types.ts';
 import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';

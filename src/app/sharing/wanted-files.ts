@@ -1,7 +1,7 @@
 import type { BlobRef } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 
 /** A file that a plan brings to nodes. A node gets it once. */
 export interface WantedFile {

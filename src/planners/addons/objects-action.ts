@@ -7,8 +7,8 @@ import type { Planned } from '../../plan/plan.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../scene.ts';
-import { goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { goal } from '../board/step-types.ts';
 import { isWithin } from './is-within.ts';
 
 export function digestOf(documents: readonly SharedDocument[]): string {

@@ -9,8 +9,8 @@ import { listsOf } from '../../parts/lists-of.ts';
 import { mainWorkloadOf } from '../../parts/part.ts';
 import type { Addon, AppliedPart, PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { Scene } from '../scene.ts';
-import { goal, means } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { goal, means } from '../board/step-types.ts';
 import { objectsAction } from './objects-action.ts';
 
 const CLEANUP_SECONDS = 180;

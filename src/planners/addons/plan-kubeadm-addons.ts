@@ -5,8 +5,8 @@ import type { Planned } from '../../plan/plan.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { clusterConfiguration, kubeProxyConfiguration, sharedPhaseConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../scene.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 
 /** CoreDNS as kubeadm creates it. The goal is met unless somebody has deleted a part of it. */
 export function coreDnsGoal({ wide, defaults, board }: Scene): Planned<Action> {

@@ -3,11 +3,11 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { foreign } from '../../model/foreign.ts';
 import { policies } from '../../parts/addons/policies/policies.ts';
 import { READY_STEP } from '../deploy/phases/settle.ts';
-import { planDeploy, plannedParts } from '../plan-deploy.ts';
+import { planDeploy, plannedParts } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withCluster } from '../testing/living.ts';
+import { livingSnapshot, neverJoined, withCluster } from '../testing/running.ts';
 import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
 import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { replicasSpread } from '../../rules/verify/replicas-spread.ts';
 import { healthyClusterFacts, withCluster } from '../../rules/testing/healthy-snapshot.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { sharedBytes } from '../testing/plan-bytes.ts';

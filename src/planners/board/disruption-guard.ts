@@ -3,8 +3,8 @@ import type { Disruption } from '../../actions/disruption.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { Reported } from '../../model/reported.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { Gate, Draft } from '../step-types.ts';
-import { means } from '../step-types.ts';
+import type { Gate, Draft } from './step-types.ts';
+import { means } from './step-types.ts';
 
 /** A control plane that works while another one takes its turn. */
 export interface ServingNode {

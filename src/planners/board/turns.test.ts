@@ -3,9 +3,9 @@ import type { Disruption } from '../../actions/disruption.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import { parseReported } from '../../model/reported.ts';
 import { laneId } from '../../plan/plan.ts';
-import { DraftBoard } from '../draft-board.ts';
-import type { Draft } from '../step-types.ts';
-import { means } from '../step-types.ts';
+import { DraftBoard } from './draft-board.ts';
+import type { Draft } from './step-types.ts';
+import { means } from './step-types.ts';
 import { Turns } from './turns.ts';
 
 const names = ['cp-1', 'cp-2', 'cp-3'];

@@ -1,7 +1,7 @@
 import type { LaneId } from '../../plan/plan.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import type { Draft } from '../step-types.ts';
+import type { DraftBoard } from './draft-board.ts';
+import type { Draft } from './step-types.ts';
 import type { ServingNode } from './disruption-guard.ts';
 import type { DraftNeed, StepHandle, SomeStep } from './step-handle.ts';
 import { isPlanned, isRefused, present, after } from './step-handle.ts';

@@ -11,12 +11,12 @@ import { slotId } from '../../plan/plan.ts';
 import { byNode, isPlanned, after, ofNodes } from '../board/step-handle.ts';
 import type { StepHandle, SomeStep, StepsByNode, DraftNeed } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { DraftBoard } from '../draft-board.ts';
-import type { RefusedStep } from '../draft-board.ts';
-import { laneOfNode, servingNodes } from '../scene.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import type { RefusedStep } from '../board/draft-board.ts';
+import { laneOfNode, servingNodes } from '../deploy/planning.ts';
 import { RENEWAL_TITLE, renewalActions } from '../settings/plan-certificate-renewal.ts';
-import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, goal, means } from '../step-types.ts';
+import type { DeployPlan } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 
 export interface RenewalInput {

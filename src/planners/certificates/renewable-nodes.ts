@@ -9,8 +9,8 @@ import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { laneOfNode } from '../deploy/planning.ts';
 
 /** Files that show, without an API server, whether a machine is a node of this cluster. */
 export const renewableProbes: readonly ProbeRequest[] = [

@@ -5,7 +5,7 @@ import { featuresOfRecord, featuresOfVersion } from '../../model/features.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { featuresOfFlags } from '../documents/default-flags.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import { heldFlags } from './component-changes.ts';
 import type { HeldComponents } from './component-changes.ts';
 import { isFields, isListOf, readYaml } from './read-yaml.ts';

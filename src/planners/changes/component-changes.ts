@@ -9,7 +9,7 @@ import type { NodeName } from '../../model/scope.ts';
 import { laneId } from '../../plan/plan.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../files/patches.ts';
 import type { NodeChange } from './change.ts';
 import { isFields, readYaml } from './read-yaml.ts';

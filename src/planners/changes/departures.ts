@@ -1,14 +1,14 @@
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { isDrained } from '../../facts/cluster-facts.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
-import { whyStrange } from '../../facts/strange-node.ts';
+import { whyStrange } from '../../facts/unrecognised-node.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { Role } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
 import { laneId } from '../../plan/plan.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Unsupported } from './change.ts';
 import { whyNotNode } from './machine-of-node.ts';
 import type { OwnCluster } from './machine-of-node.ts';

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, withCluster } from '../testing/living.ts';
+import { livingSnapshot, withCluster } from '../testing/running.ts';
 
 const KUBEADM_CONFIG = 'kube-system/kubeadm-config';
 const cluster = clusterOf(plainEntry);

@@ -7,7 +7,7 @@ import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { settingsTree } from '../documents/shared-text.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, ClusterChange } from './change.ts';
 import { appliedSettings, brokenEntries, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting } from './component-changes.ts';

@@ -6,7 +6,7 @@ import type { ClusterWide } from '../../model/cluster.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import { authorityOf, whyNotOurs } from '../reset/why-not-ours.ts';
 import type { OwnAuthority } from '../reset/why-not-ours.ts';
 

@@ -1,11 +1,11 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { hostTraces, isStrange, joinState } from '../../facts/join-state.ts';
-import { whyStrange } from '../../facts/strange-node.ts';
+import { whyStrange } from '../../facts/unrecognised-node.ts';
 import type { Cluster, ClusterNode, Role } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Rejoins } from './change.ts';
 
 interface Member {

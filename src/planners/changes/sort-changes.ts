@@ -2,7 +2,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { laneId } from '../../plan/plan.ts';
-import { DraftBoard } from '../draft-board.ts';
+import { DraftBoard } from '../board/draft-board.ts';
 import { authorityOf } from '../reset/why-not-ours.ts';
 import { rejectionOf } from './change.ts';
 import type { Change, Unsupported } from './change.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot } from '../testing/living.ts';
+import { livingSnapshot } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 import type { VersionChange } from './change.ts';
 

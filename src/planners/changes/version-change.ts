@@ -3,7 +3,7 @@ import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/nod
 import type { Cluster } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween, minorsOnTheWay } from '../../model/kubernetes-version.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, VersionChange } from './change.ts';
 
 const KUBE_PROXY = 'kube-system/DaemonSet/kube-proxy';

@@ -1,12 +1,12 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import type { FormerServer } from '../forget-connections.ts';
-import { formerServers } from '../forget-connections.ts';
-import type { Rejoin } from '../moving-control-planes.ts';
-import type { QuorumNotes } from '../remove-node.ts';
-import type { Scene } from '../scene.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import type { FormerServer } from '../removal/forget-connections.ts';
+import { formerServers } from '../removal/forget-connections.ts';
+import type { Rejoin } from '../removal/moving-control-planes.ts';
+import type { QuorumNotes } from '../removal/remove-node.ts';
+import type { Scene } from './planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
 
 /** Nodes that leave, grouped by the way they leave. */

@@ -2,11 +2,11 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { AddonSteps } from '../addons/plan-addons.ts';
 import type { StepsByNode, SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
 import { unrefused, ofNodes } from '../board/step-handle.ts';
-import type { Creation } from '../init.ts';
-import type { Preparation } from '../prepare.ts';
-import type { RemovalBasis, RemovalSteps } from '../remove-node.ts';
+import type { Creation } from '../nodes/init.ts';
+import type { Preparation } from '../machine/prepare.ts';
+import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';
 import type { SettingsSteps } from '../settings/plan-settings.ts';
-import type { UnstartedMember } from '../unstarted-members.ts';
+import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 
 /** What the phases of a deployment leave for later ones. A later phase may return a milestone again, with its own steps added. */
 export interface Milestones {

@@ -6,10 +6,10 @@ import { contextOf } from '../../model/cluster.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
 import { laneId } from '../../plan/plan.ts';
 import { Turns } from '../board/turns.ts';
-import { DraftBoard } from '../draft-board.ts';
-import { servingNodes } from '../scene.ts';
-import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, goal, means } from '../step-types.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import { servingNodes } from '../deploy/planning.ts';
+import type { DeployPlan } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 
 export interface DefragmentationInput {
   readonly cluster: Cluster;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ADMISSION_CONFIG } from '../../shell/remote-paths.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot } from '../testing/living.ts';
+import { livingSnapshot } from '../testing/running.ts';
 import { sharedBytes } from '../testing/plan-bytes.ts';
 
 const plain = clusterOf(plainEntry);

@@ -3,7 +3,7 @@ import { ETCD_DATA, KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { Features } from '../../model/features.ts';
 import type { Role } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { goal } from '../step-types.ts';
+import { goal } from '../board/step-types.ts';
 
 /** CIS 1.1.11 and 4.1.9: only root may read etcd's data and the kubelet's configuration. */
 export function modeActions(role: Role, defaults: Features): readonly Planned<Action>[] {

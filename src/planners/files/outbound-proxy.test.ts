@@ -4,9 +4,9 @@ import { inputsRecord } from '../../facts/unit-inputs.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withHost } from '../testing/living.ts';
+import { livingSnapshot, neverJoined, withHost } from '../testing/running.ts';
 import { nodeBytes, sharedBytes } from '../testing/plan-bytes.ts';
 import { KUBELET_UNIT, kubeletInputs } from './kubelet.ts';
 

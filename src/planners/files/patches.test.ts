@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry, NodeEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';

@@ -7,10 +7,10 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import { inputsRecord } from '../../facts/unit-inputs.ts';
 import { INPUTS_DIR } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { withFiles } from '../testing/living.ts';
+import { withFiles } from '../testing/running.ts';
 import { hostsText, recorderFile, withLocalhost, withoutEndpoint } from './system.ts';
 
 const cluster = clusterOf(plainEntry);

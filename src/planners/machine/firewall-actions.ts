@@ -7,9 +7,9 @@ import type { Firewall, FirewallRule, Peer } from '../../model/firewall-rules.ts
 import { firewalls, rulesFor, sortedRules } from '../../model/firewall-rules.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { LaneId, Planned } from '../../plan/plan.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode } from '../scene.ts';
-import { goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode } from '../deploy/planning.ts';
+import { goal } from '../board/step-types.ts';
 import { POLICY_PATHS, policyFiles } from './machine-files.ts';
 
 /** Nodes that leave or move keep working at the address in their Node object, until the plan deletes it. */

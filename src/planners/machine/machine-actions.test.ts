@@ -6,11 +6,11 @@ import { writtenPlatform } from '../../facts/testing/written-machines.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { SELINUX_CONFIG } from '../../shell/machine-shell.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { planDeploy } from '../plan-deploy.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
-import { withHost } from '../testing/living.ts';
+import { withHost } from '../testing/running.ts';
 import { nodeBytes } from '../testing/plan-bytes.ts';
 
 const CONFIG = '# SELINUX=enforcing is the default\nSELINUX=enforcing\nSELINUXTYPE=targeted\n';

@@ -7,10 +7,10 @@ import { missingFeatures } from '../../facts/preflight/kernel-features.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { SELINUX_CONFIG } from '../../shell/machine-shell.ts';
-import { fileOfNode } from '../file-of-node.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode } from '../scene.ts';
-import { goal } from '../step-types.ts';
+import { fileOfNode } from './file-of-node.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode } from '../deploy/planning.ts';
+import { goal } from '../board/step-types.ts';
 import { SWAP_OFF_UNIT, permissiveConfig, selinuxModuleFile, swapOffFile } from './machine-files.ts';
 
 /** Changes to the kernel that `spec.machines` permits. They come before the modules are loaded and the programs are installed. A container gets none. */

@@ -3,9 +3,9 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { modeActions } from '../files/modes.ts';
-import type { Scene } from '../scene.ts';
-import { joinStateOf, laneOfNode } from '../scene.ts';
-import { goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { joinStateOf, laneOfNode } from '../deploy/planning.ts';
+import { goal } from '../board/step-types.ts';
 
 /**
  * Drafts the removal of files that remain if a run was killed right after kubeadm, or if the kubelet joined without it. These are the kubelet's bootstrap token, marks of finished

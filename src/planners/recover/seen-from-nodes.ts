@@ -2,7 +2,7 @@ import { ownEtcdKey } from '../../facts/keys.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { LaneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { RecoveryObstacle } from './judge-members.ts';
 
 /** Workers check an API server every 5 s, and three times before it counts as down. */

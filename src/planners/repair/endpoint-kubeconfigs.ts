@@ -9,10 +9,10 @@ import { valueOf } from '../../facts/machine/components.ts';
 import { componentOn, isNode } from '../../rules/audit/evidence/machine.ts';
 import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts';
 import { isPlanned, after } from '../board/step-handle.ts';
-import { goal } from '../step-types.ts';
+import { goal } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { laneOfMachine, ownServerOf, repairsOf } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { laneOfMachine, ownServerOf, repairsOf } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 /** The steps after which the endpoint works. */
 interface EndpointSteps {

@@ -5,11 +5,11 @@ import { isNode } from '../../rules/audit/evidence/machine.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';
 import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
-import { means } from '../step-types.ts';
-import type { Draft } from '../step-types.ts';
+import { means } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { flagOf, laneOfMachine, notSeen } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { flagOf, laneOfMachine, notSeen } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 export const NO_AUTHORITY = 'kubewright could not read the CA of the cluster on any control plane';
 

@@ -14,11 +14,11 @@ import { API_PROXY_CA, API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiUpstr
 import type { ApiProxy, ApiUpstream } from '../files/api-proxy.ts';
 import type { NodeFile } from '../files/patches.ts';
 import { hostsText, recorderFile } from '../files/system.ts';
-import { goal } from '../step-types.ts';
+import { goal } from '../board/step-types.ts';
 import { NO_AUTHORITY, authorityText } from './endpoint-proofs.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { apiPort, laneOfMachine, notSeen } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { apiPort, laneOfMachine, notSeen } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 const HOSTS_FILE = '/etc/hosts';
 const PACKAGES = ['haproxy', 'openssl'];

@@ -13,11 +13,11 @@ import type { StepHandle, SomeStep } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import { Turns, TURN_DEADLINE_MS } from '../board/turns.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import { goal } from '../step-types.ts';
-import type { Gate } from '../step-types.ts';
+import { goal } from '../board/step-types.ts';
+import type { Gate } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { apiPort, flagOf, laneOfMachine, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { apiPort, flagOf, laneOfMachine, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 const servingNamesStep = (node: string): string => `${node}/serving-certificate`;
 

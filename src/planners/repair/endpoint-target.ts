@@ -5,7 +5,7 @@ import { seenMachines } from '../../rules/audit/evidence/machine.ts';
 import { isUnanswered, whomServerNames } from '../../rules/audit/evidence/servers.ts';
 import { KUBEADM, sharedValueAt } from '../../rules/audit/evidence/shared-documents.ts';
 import type { EndpointHost } from '../files/system.ts';
-import type { RepairScene } from './repair-scene.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 /** The API address that all machines will use. */
 export interface EndpointTarget {

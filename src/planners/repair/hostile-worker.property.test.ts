@@ -5,7 +5,7 @@ import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
 import type { AuditFacts } from '../../facts/audit/audit-facts.ts';
 import { MARK, hostileText } from '../../model/testing/hostile-values.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import type { DeployPlan, DeployStep } from '../step-types.ts';
+import type { DeployPlan, DeployStep } from '../board/step-types.ts';
 import { KUBEADM_CONFIG, changed, on, setConfigMap } from '../../rules/testing/audit-changes.ts';
 import { flawed, flaws } from './testing/flaws.ts';
 import type { FlawName } from './testing/flaws.ts';

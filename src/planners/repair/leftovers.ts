@@ -1,8 +1,8 @@
 import { workloadPods } from './workload-pods.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
-import type { Draft } from '../step-types.ts';
-import { laneOfMachine, repairsOf } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
+import { laneOfMachine, repairsOf } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 import { restartDigest, restartOfWorkload, rolledOut, rolloutObstacle } from './restart-workload.ts';
 
 /** Drafts independent repairs, which come last: files and tokens that were left behind, variables of workloads, and restarts of pods. */

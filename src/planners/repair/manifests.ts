@@ -11,12 +11,12 @@ import { compareStrings } from '../../util/canonical-json.ts';
 import type { SomeStep, StepHandle, DraftNeed } from '../board/step-handle.ts';
 import { after, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { goal, means } from '../step-types.ts';
-import type { Draft } from '../step-types.ts';
+import { goal, means } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
 import { withFlags, withoutVariables } from './manifest-edit.ts';
 import type { FlagEdit } from './manifest-edit.ts';
-import { flagOf, laneOfMachine, manifestOf, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-scene.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { flagOf, laneOfMachine, manifestOf, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-planning.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 /** Changes in the manifest of one component on one machine. */
 interface WantedManifest {

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import type { DeployPlan, DeployStep } from '../step-types.ts';
+import type { DeployPlan, DeployStep } from '../board/step-types.ts';
 import { LEAKING, flawed, flaws } from './testing/flaws.ts';
 import type { FlawName } from './testing/flaws.ts';
 import { afterRepair, findingsOf, repairOf } from './testing/repaired-world.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
 import { KUBEADM_CONFIG, changed, on, setConfigMap, setFlag } from '../../rules/testing/audit-changes.ts';
-import type { DeployPlan } from '../step-types.ts';
+import type { DeployPlan } from '../board/step-types.ts';
 import type { SnapshotDraft } from '../../rules/testing/audit-changes.ts';
 import { afterRepair, findingsOf, repairOf, secondLook } from './testing/repaired-world.ts';
 import { flawed } from './testing/flaws.ts';

@@ -5,13 +5,13 @@ import type { AuditView } from '../../rules/audit/audit-view.ts';
 import type { Finding } from '../../rules/finding.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { DraftBoard } from '../draft-board.ts';
-import type { RefusedStep } from '../draft-board.ts';
-import type { DeployPlan } from '../step-types.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import type { RefusedStep } from '../board/draft-board.ts';
+import type { DeployPlan } from '../board/step-types.ts';
 import { planLeftovers } from './leftovers.ts';
 import { planManifests } from './manifests.ts';
-import type { ByHand, RepairScene } from './repair-scene.ts';
-import { laneOfMachine } from './repair-scene.ts';
+import type { ByHand, RepairScene } from './repair-planning.ts';
+import { laneOfMachine } from './repair-planning.ts';
 import { planSharedValues } from './shared-values.ts';
 import { planStableEndpoint } from './stable-endpoint.ts';
 

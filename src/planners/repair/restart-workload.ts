@@ -1,8 +1,8 @@
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { goal } from '../step-types.ts';
-import type { RepairScene } from './repair-scene.ts';
+import { goal } from '../board/step-types.ts';
+import type { RepairScene } from './repair-planning.ts';
 
 const ROLLOUT_SECONDS = 300;
 

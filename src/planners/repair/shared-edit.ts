@@ -6,8 +6,8 @@ import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { passForeign } from '../../rules/audit/pass-foreign.ts';
 import type { SharedPlace } from '../../rules/repair.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
-import type { ByHand, RepairScene } from './repair-scene.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import type { ByHand, RepairScene } from './repair-planning.ts';
 import { restartDigest, restartOfWorkload, rolloutObstacle } from './restart-workload.ts';
 
 type Entry = Pick<SharedPlace, 'configMap' | 'key'>;

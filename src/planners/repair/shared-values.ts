@@ -1,8 +1,8 @@
 import type { SharedPlace } from '../../rules/repair.ts';
 import { KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
 import type { SomeStep } from '../board/step-handle.ts';
-import { repairsOf } from './repair-scene.ts';
-import type { ByHand, RepairScene } from './repair-scene.ts';
+import { repairsOf } from './repair-planning.ts';
+import type { ByHand, RepairScene } from './repair-planning.ts';
 import { planSharedEdit } from './shared-edit.ts';
 import type { EntryEdit } from './shared-edit.ts';
 import { withList, withValue, withoutPaths } from './yaml-edit.ts';

@@ -6,9 +6,9 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode, peerURLOf } from '../scene.ts';
-import { goal, means } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode, peerURLOf } from '../deploy/planning.ts';
+import { goal, means } from '../board/step-types.ts';
 import type { Restoration } from './restoration.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from './restoration.ts';
 

@@ -7,10 +7,10 @@ import { laneId } from '../../plan/plan.ts';
 import { KEPT_DIR, RESTORE_MARK, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { after } from '../board/step-handle.ts';
-import { DraftBoard } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
-import { goal, means } from '../step-types.ts';
-import type { Draft } from '../step-types.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import { laneOfNode } from '../deploy/planning.ts';
+import { goal, means } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
 import type { ReplacedCluster, Restoration } from './restoration.ts';
 
 interface Beginning {

@@ -2,8 +2,8 @@ import { fileKey } from '../../facts/keys.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { RESTORE_MARK } from '../../shell/remote-paths.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { laneOfNode } from '../deploy/planning.ts';
 
 export const restoreProbe: ProbeRequest = { probe: 'file', path: RESTORE_MARK, text: true };
 

@@ -5,10 +5,10 @@ import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
-import { laneOfNode } from '../scene.ts';
-import { CONTROL_PLANES, means } from '../step-types.ts';
+import { laneOfNode } from '../deploy/planning.ts';
+import { CONTROL_PLANES, means } from '../board/step-types.ts';
 
 /** Whether the cluster signs the serving certificate of the kubelet. Other kubelets sign their own. */
 const hasServingKey = platformKey('the kubelet has a serving certificate of the cluster', ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE] !== undefined);

@@ -8,9 +8,9 @@ import { laneId, slotId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { after } from '../board/step-handle.ts';
 import type { StepHandle } from '../board/step-handle.ts';
-import { DraftBoard } from '../draft-board.ts';
-import type { DeployPlan } from '../step-types.ts';
-import { CONTROL_PLANES, goal, means } from '../step-types.ts';
+import { DraftBoard } from '../board/draft-board.ts';
+import type { DeployPlan } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import type { Rotatable, RotationObstacle } from './rotation-obstacle.ts';
 import { whatCanRotate } from './rotation-obstacle.ts';
 

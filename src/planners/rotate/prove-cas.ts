@@ -2,8 +2,8 @@ import type { TrustState } from '../../facts/ca-rotation.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import { CONTROL_PLANES, means } from '../step-types.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { CONTROL_PLANES, means } from '../board/step-types.ts';
 import type { CaStanding } from './ca-standing.ts';
 import { servesWithCa } from './kubelet-cas.ts';
 

@@ -5,7 +5,7 @@ import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import { rotationOf } from '../../model/key-rotation.ts';
 import { laneId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 
 /** Why the key cannot be replaced now, and what the user can do. */
 export interface RotationObstacle {

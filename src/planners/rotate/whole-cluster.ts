@@ -2,8 +2,8 @@ import { joinState } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import { laneOfNode } from '../scene.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { laneOfNode } from '../deploy/planning.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
 import { APPLY_FIRST, obstacle } from './rotation-obstacle.ts';
 

@@ -9,11 +9,11 @@ import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts'
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Turns } from '../board/turns.ts';
-import { expectedMembers, judgeRestart } from '../check-quorum.ts';
-import type { DraftBoard } from '../draft-board.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode, joinedControlPlanes } from '../scene.ts';
-import { goal, means } from '../step-types.ts';
+import { expectedMembers, judgeRestart } from '../board/check-quorum.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode, joinedControlPlanes } from '../deploy/planning.ts';
+import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
 

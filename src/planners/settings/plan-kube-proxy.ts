@@ -9,8 +9,8 @@ import { isFields, readYaml } from '../changes/read-yaml.ts';
 import { kubeProxyConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { restartDigest, restartOfWorkload } from '../repair/restart-workload.ts';
-import type { Scene } from '../scene.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { documentChange } from './plan-shared-document.ts';
 

@@ -8,9 +8,9 @@ import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import type { Scene } from '../scene.ts';
-import { joinStateOf, laneOfNode } from '../scene.ts';
-import { goal } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { joinStateOf, laneOfNode } from '../deploy/planning.ts';
+import { goal } from '../board/step-types.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 

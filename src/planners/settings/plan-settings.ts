@@ -4,12 +4,12 @@ import type { DraftNeed, SomeStep, StepHandle, StepsByNode } from '../board/step
 import { isPlanned, byNode, after, ofNodes, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
-import { planCertificate } from '../kubelet-certificates.ts';
-import type { Preparation } from '../prepare.ts';
-import type { Scene } from '../scene.ts';
-import { isControlPlane, servingNodes, joinedControlPlanes } from '../scene.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
-import type { Draft } from '../step-types.ts';
+import { planCertificate } from '../nodes/kubelet-certificates.ts';
+import type { Preparation } from '../machine/prepare.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { isControlPlane, servingNodes, joinedControlPlanes } from '../deploy/planning.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
 import { hasOtherVersion } from '../upgrade/other-versions.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { planCertificateRenewal } from './plan-certificate-renewal.ts';

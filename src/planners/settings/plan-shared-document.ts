@@ -6,7 +6,7 @@ import type { SharedName } from '../../rules/audit/evidence/shared-documents.ts'
 import { isFields, readYaml } from '../changes/read-yaml.ts';
 import type { Fields } from '../changes/read-yaml.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../scene.ts';
+import type { Scene } from '../deploy/planning.ts';
 import { differingFields } from './differing-fields.ts';
 import type { CountsAsNothing } from './differing-fields.ts';
 

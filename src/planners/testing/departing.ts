@@ -2,7 +2,7 @@ import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { memberFact } from '../../facts/testing/fact-arbitraries.ts';
 import { known } from '../../plan/fact.ts';
-import { withCluster, withHost } from './living.ts';
+import { withCluster, withHost } from './running.ts';
 
 const LEDGER = {
   items: [{ path: '/etc/kubernetes', what: 'tree', existed: false, backup: '', was: '', written: [], now: '9 755 root:root', digest: '' }],

@@ -6,9 +6,9 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { laneId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { ArtifactRef, ArtifactRefs } from '../artifact-refs.ts';
-import type { DeployInput } from '../plan-deploy.ts';
-import { deployProbes } from '../plan-deploy.ts';
+import type { ArtifactRef, ArtifactRefs } from '../machine/artifact-refs.ts';
+import type { DeployInput } from '../deploy/plan-deploy.ts';
+import { deployProbes } from '../deploy/plan-deploy.ts';
 
 const PROGRAMS = ['kubeadm', 'kubelet', 'kubectl', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc', 'crictl', 'etcdctl', 'age'];
 const PLUGINS = ['bridge', 'loopback', 'host-local', 'portmap', 'bandwidth', 'firewall', 'tuning'];

@@ -10,7 +10,7 @@ import { known, unknown } from '../../plan/fact.ts';
 import type { LaneId } from '../../plan/plan.ts';
 import { certificateTextOf } from '../../sim/pki-texts.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { DeployPlan, DeployStep } from '../step-types.ts';
+import type { DeployPlan, DeployStep } from '../board/step-types.ts';
 import { sharedBytes } from './plan-bytes.ts';
 
 /** The facts after a run in which everything succeeds, as the actions predict them. Steps come after what they need. */

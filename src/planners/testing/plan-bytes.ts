@@ -1,7 +1,7 @@
 import { kindOf } from '../../actions/kinds.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Content } from '../../plan/plan.ts';
-import type { DeployPlan } from '../step-types.ts';
+import type { DeployPlan } from '../board/step-types.ts';
 
 /** Matches documents of a kubeadm configuration that belong to one node. All others are shared. */
 const OF_ONE_NODE = /^kind: (Init|Join)Configuration$/m;

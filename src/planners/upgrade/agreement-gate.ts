@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Scene } from '../scene.ts';
-import type { Gate } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import type { Gate } from '../board/step-types.ts';
 
 /** A member that has just started may need a moment to answer. */
 const DEADLINE_MS = 60_000;

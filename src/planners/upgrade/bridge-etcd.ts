@@ -5,11 +5,11 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
 import { withValue } from '../repair/yaml-edit.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode } from '../scene.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode } from '../deploy/planning.ts';
 import { healthOf, servingProof } from '../settings/plan-components.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
-import { goal } from '../step-types.ts';
+import { goal } from '../board/step-types.ts';
 import { manifestToBridge } from './needs-etcd-bridge.ts';
 
 /** Drafts a newer patch of etcd on one control plane. If the member does not work with it, it gets the old one back. Later steps wait until every member has it, and are refused if one cannot get it. */

@@ -10,7 +10,7 @@ import { withAsked } from '../../model/features.ts';
 import { laneId } from '../../plan/plan.ts';
 import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
-import { DraftBoard } from '../draft-board.ts';
+import { DraftBoard } from '../board/draft-board.ts';
 import { componentPatch } from '../files/patches.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';

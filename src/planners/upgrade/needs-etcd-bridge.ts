@@ -5,7 +5,7 @@ import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import { laneId } from '../../plan/plan.ts';
-import type { DraftBoard } from '../draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 
 /** The oldest etcd 3.6 from which an upgrade to 3.7 is supported (etcd's upgrade guide for 3.7, etcd-io/website 1168). kubeadm does not check this. */
 const SAFE_START = '3.6.11';

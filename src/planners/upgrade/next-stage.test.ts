@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
-import { livingSnapshot, unreachable, withCluster, withFiles } from '../testing/living.ts';
+import { livingSnapshot, unreachable, withCluster, withFiles } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 import { nextStage } from './next-stage.ts';
 

@@ -5,7 +5,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween, nextMinor } from '../../model/kubernetes-version.ts';
 import { laneId } from '../../plan/plan.ts';
 import { kubeProxyKey } from '../changes/version-change.ts';
-import { DraftBoard } from '../draft-board.ts';
+import { DraftBoard } from '../board/draft-board.ts';
 
 /** The next minor version on the way to the one in the file. Versions have no leading `v`. */
 export interface NextStage {

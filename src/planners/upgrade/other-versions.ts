@@ -1,7 +1,7 @@
 import { configuredVersionKey, kubeletVersionKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { compareVersions, isRelease } from '../../model/kubernetes-version.ts';
-import type { Scene } from '../scene.ts';
+import type { Scene } from '../deploy/planning.ts';
 
 const isOther = (version: string | undefined, { wide }: Scene): boolean => version !== undefined && isRelease(version) && compareVersions(version, wide.kubernetesVersion) !== 0;
 

@@ -6,12 +6,12 @@ import { imageIn } from '../../facts/node-versions.ts';
 import { reportedIn } from '../../model/reported.ts';
 import { known } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { planDeploy } from '../plan-deploy.ts';
-import type { DeployPlan } from '../step-types.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
+import type { DeployPlan } from '../board/step-types.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, unreachable, withCluster, withFiles, withHost } from '../testing/living.ts';
+import { livingSnapshot, neverJoined, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 
 const made = livingSnapshot(clusterOf(plainEntry));

@@ -3,9 +3,9 @@ import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode } from '../scene.ts';
-import { means } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode } from '../deploy/planning.ts';
+import { means } from '../board/step-types.ts';
 
 const healthyKey = clusterKey(
   'healthy etcd members',

@@ -8,9 +8,9 @@ import { applyPart, partContext } from '../addons/part-actions.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../scene.ts';
-import { CONTROL_PLANES, goal } from '../step-types.ts';
-import type { Gate } from '../step-types.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import type { Gate } from '../board/step-types.ts';
 
 const KUBE_PROXY_WORKLOAD = 'kube-system/DaemonSet/kube-proxy';
 

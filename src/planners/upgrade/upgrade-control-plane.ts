@@ -9,13 +9,13 @@ import type { StepHandle } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
 import { upgradeConfiguration } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import { identityOf } from '../join.ts';
-import type { Scene } from '../scene.ts';
-import { laneOfNode, traitsOf } from '../scene.ts';
+import { identityOf } from '../nodes/join.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { laneOfNode, traitsOf } from '../deploy/planning.ts';
 import { healthOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
-import { goal, means } from '../step-types.ts';
-import type { Gate } from '../step-types.ts';
+import { goal, means } from '../board/step-types.ts';
+import type { Gate } from '../board/step-types.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 

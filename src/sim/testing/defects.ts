@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { Content } from '../../plan/plan.ts';
-import type { DeployPlan } from '../../planners/step-types.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
 
 /** The plan without these steps. Other steps do not wait for them. */

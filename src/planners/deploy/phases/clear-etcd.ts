@@ -1,11 +1,11 @@
 import { byNode } from '../../board/step-handle.ts';
 import { isDown } from '../../changes/departures.ts';
-import { planForgottenJoin } from '../../join.ts';
-import { planDeparted } from '../../plan-departed.ts';
-import { planDownMembers } from '../../remove-node.ts';
-import { offerSavedEtcd } from '../../save-before-removal.ts';
-import { isControlPlane } from '../../scene.ts';
-import { planUnstartedMembers } from '../../unstarted-members.ts';
+import { planForgottenJoin } from '../../nodes/join.ts';
+import { planDeparted } from '../../removal/plan-departed.ts';
+import { planDownMembers } from '../../removal/remove-node.ts';
+import { offerSavedEtcd } from '../../removal/save-before-removal.ts';
+import { isControlPlane } from '../planning.ts';
+import { planUnstartedMembers } from '../../nodes/unstarted-members.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

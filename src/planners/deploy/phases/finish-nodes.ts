@@ -1,11 +1,11 @@
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
 import { after, byNode } from '../../board/step-handle.ts';
-import { planCertificate } from '../../kubelet-certificates.ts';
-import { planFinalAddresses } from '../../moving-control-planes.ts';
+import { planCertificate } from '../../nodes/kubelet-certificates.ts';
+import { planFinalAddresses } from '../../removal/moving-control-planes.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
-import { planNodeSettings, planReturn } from '../../plan-node-settings.ts';
-import type { Scene } from '../../scene.ts';
+import { planNodeSettings, planReturn } from '../../nodes/plan-node-settings.ts';
+import type { Scene } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { arrivalsOf, proxiesOf } from '../milestones.ts';

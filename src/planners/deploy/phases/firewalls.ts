@@ -2,8 +2,8 @@ import type { NodeContext, Role } from '../../../model/cluster.ts';
 import type { FirewallRule } from '../../../model/firewall-rules.ts';
 import { isPlanned, after } from '../../board/step-handle.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
-import type { Scene } from '../../scene.ts';
-import { joinStateOf, laneOfNode } from '../../scene.ts';
+import type { Scene } from '../planning.ts';
+import { joinStateOf, laneOfNode } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

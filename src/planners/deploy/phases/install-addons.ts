@@ -1,7 +1,7 @@
 import { planAddons } from '../../addons/plan-addons.ts';
 import { planKubeProxy } from '../../addons/plan-kubeadm-addons.ts';
 import { finished, ofNodes } from '../../board/step-handle.ts';
-import { planAddresses } from '../../kubelet-certificates.ts';
+import { planAddresses } from '../../nodes/kubelet-certificates.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

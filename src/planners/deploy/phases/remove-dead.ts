@@ -1,5 +1,5 @@
 import { after } from '../../board/step-handle.ts';
-import { planRemoval } from '../../remove-node.ts';
+import { planRemoval } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

@@ -1,7 +1,7 @@
 import { after, isRefused } from '../../board/step-handle.ts';
-import { planForgottenConnections } from '../../forget-connections.ts';
-import type { PodTakers } from '../../remove-node.ts';
-import { planRemovals } from '../../remove-node.ts';
+import { planForgottenConnections } from '../../removal/forget-connections.ts';
+import type { PodTakers } from '../../removal/remove-node.ts';
+import { planRemovals } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { arrivalsOf, proxiesOf } from '../milestones.ts';

@@ -1,11 +1,11 @@
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
 import { byNode, after, ofNodes, isPlanned } from '../../board/step-handle.ts';
-import { planMemberProxies, planProxy } from '../../endpoint.ts';
-import { planAuthority } from '../../init.ts';
-import { identityProof } from '../../join.ts';
-import { planMemberRepair } from '../../mend-member.ts';
-import { isControlPlane } from '../../scene.ts';
+import { planMemberProxies, planProxy } from '../../nodes/plan-proxy.ts';
+import { planAuthority } from '../../nodes/init.ts';
+import { identityProof } from '../../nodes/join.ts';
+import { planMemberRepair } from '../../nodes/repair-member.ts';
+import { isControlPlane } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { withSteps } from '../milestones.ts';

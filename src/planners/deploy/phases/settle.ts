@@ -1,11 +1,11 @@
 import { awaitedWorkloads } from '../../addons/part-actions.ts';
-import { joinedSoFar, awaitNetworkPods } from '../../await-joined.ts';
+import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
 import { isRefused, finished, ofNodes, after } from '../../board/step-handle.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
-import { isControlPlane } from '../../scene.ts';
-import type { Scene } from '../../scene.ts';
-import { CONTROL_PLANES, goal } from '../../step-types.ts';
+import { isControlPlane } from '../planning.ts';
+import type { Scene } from '../planning.ts';
+import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

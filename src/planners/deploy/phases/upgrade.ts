@@ -1,7 +1,7 @@
 import type { StepHandle, SomeStep } from '../../board/step-handle.ts';
 import { after } from '../../board/step-handle.ts';
-import type { RemovalSteps } from '../../remove-node.ts';
-import { planRemovals } from '../../remove-node.ts';
+import type { RemovalSteps } from '../../removal/remove-node.ts';
+import { planRemovals } from '../../removal/remove-node.ts';
 import { oldControlPlanes } from '../../upgrade/old-control-planes.ts';
 import { planUpgrade } from '../../upgrade/plan-upgrade.ts';
 import type { Deployment } from '../deployment.ts';

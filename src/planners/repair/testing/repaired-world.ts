@@ -21,7 +21,7 @@ import { auditView } from '../../../rules/audit/audit-view.ts';
 import { certificateTextOf } from '../../../sim/pki-texts.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { foldPlan } from '../../testing/fold-plan.ts';
-import type { DeployPlan } from '../../step-types.ts';
+import type { DeployPlan } from '../../board/step-types.ts';
 import { planRepair, repairProbes } from '../plan-repair.ts';
 import type { RepairAnswer } from '../plan-repair.ts';
 

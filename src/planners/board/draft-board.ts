@@ -1,0 +1,258 @@
+import { kindOf } from '../../actions/kinds.ts';
+import type { Action } from '../../actions/action.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { hostOf } from '../../facts/snapshot.ts';
+import type { Snapshot, View } from '../../facts/snapshot.ts';
+import { readThrough, recordBasis } from '../../plan/basis.ts';
+import { known, unknown } from '../../plan/fact.ts';
+import type { Fact, FactKey, Reading } from '../../plan/fact.ts';
+import type { LaneId, Need, Planned } from '../../plan/plan.ts';
+import { collectTexts } from '../../plan/texts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { waitsFor } from '../../plan/waits-for.ts';
+import { guardOf } from './disruption-guard.ts';
+import type { DraftNeed, StepHandle } from './step-handle.ts';
+import type { DeployPlan, DeployStep, Draft } from './step-types.ts';
+
+/** A step that is not planned. Either a fact that it relies on could not be observed, or a step that it needs is refused. */
+export interface RefusedStep {
+  readonly id: string;
+  readonly lane: LaneId | undefined;
+  readonly why: string;
+  /** Nobody knows whether the step is needed, and another refused step has the same cause. Users need not see it. */
+  readonly isImplied?: true;
+}
+
+/**
+ * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on the predicted facts after the earlier steps. All facts that
+ * are read become the plan's basis. A step waits for the last one that takes down the same thing, whichever planner has drafted that.
+ */
+export class DraftBoard {
+  readonly texts = collectTexts();
+  readonly #basis = recordBasis();
+  readonly #observed: Snapshot;
+  readonly #hosts: Record<LaneId, Fact<HostFacts>>;
+  #cluster: Snapshot['cluster'];
+  readonly #steps = new Map<string, DeployStep>();
+  readonly #refused = new Map<string, RefusedStep>();
+  readonly #offered = new Map<string, Draft>();
+  readonly #probes: ProbeRequest[] = [];
+  /** The last step that takes down each thing. */
+  readonly #lastDown = new Map<string, string>();
+  #held: readonly DraftNeed[] = [];
+
+  constructor(observed: Snapshot) {
+    this.#observed = observed;
+    this.#hosts = { ...observed.hosts };
+    this.#cluster = observed.cluster;
+  }
+
+  /** Facts after the steps so far, for the planner of one lane. Without a lane, only those of the cluster. */
+  reading(lane?: LaneId): Reading<View> {
+    return this.#readingOf(this.#view(lane), lane);
+  }
+
+  /** The answer, or undefined if it could not be observed. */
+  read<T>(lane: LaneId | undefined, key: FactKey<View, T>): T | undefined {
+    const fact = this.reading(lane).read(key);
+    return fact.state === 'known' ? fact.value : undefined;
+  }
+
+  /** Adds the draft as a step, unless all its goals are met or it is refused. Throws if another step has its id. */
+  add(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    if (this.#refused.has(draft.id)) return handle(draft.id, 'refused');
+    const judged = this.#judge(draft);
+    if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
+    const blocked = this.#refuseBlocked(draft);
+    if (blocked !== undefined) return blocked;
+    if (judged.unseen !== undefined) return this.refuse(draft.id, laneOf(draft), `could not check whether to ${judged.unseen}`);
+    // Offered steps run before this one, and change the predicted facts too.
+    const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
+    return this.#plan(draft, pending, after);
+  }
+
+  /** Requests the probes of an action, whether or not its step is drafted. kubewright finds all probes by planning for bare machines. */
+  ask(action: Action): void {
+    this.#probes.push(...kindOf(action).probes());
+  }
+
+  /** Requests probes that a planner reads and no action needs. */
+  look(...requests: readonly ProbeRequest[]): void {
+    this.#probes.push(...requests);
+  }
+
+  /** Changes the predicted facts of a host if steps do more than their actions predict. */
+  foretell(lane: LaneId, change: (host: HostFacts) => HostFacts): void {
+    const host = this.#hosts[lane];
+    if (host?.state === 'known') this.#hosts[lane] = known(change(host.value));
+  }
+
+  /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
+  addMeans(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(laneOf(draft))));
+  }
+
+  /** Offers a helper step that has no goal of its own. It is planned before the first step with a goal that needs it, or not at all. */
+  offerMeans(draft: Draft): StepHandle {
+    this.#askAll(draft);
+    const blocked = this.#refuseBlocked(draft);
+    if (blocked === undefined) this.#offered.set(draft.id, draft);
+    return blocked ?? handle(draft.id, 'offered');
+  }
+
+  /** Lets all later drafts wait for these steps. */
+  hold(needs: readonly DraftNeed[]): void {
+    this.#held = [...this.#held, ...needs];
+  }
+
+  /** Facts after the steps so far. */
+  foretold(): Snapshot {
+    return { hosts: { ...this.#hosts }, cluster: this.#cluster };
+  }
+
+  refuse(id: string, lane: LaneId | undefined, why: string): StepHandle {
+    this.#expectNoStep(id);
+    this.#refused.set(id, { id, lane, why });
+    return handle(id, 'refused');
+  }
+
+  /** Refuses a step that may have run long ago, because the step `cause` of its machine is refused. */
+  refuseWith(id: string, lane: LaneId, cause: StepHandle): StepHandle {
+    this.#expectNoStep(id);
+    this.#refused.set(id, { id, lane, why: `needs ${cause.id}, which is skipped`, isImplied: true });
+    return handle(id, 'refused');
+  }
+
+  /** Probes that the drafts so far need. */
+  probes(): readonly ProbeRequest[] {
+    return this.#probes;
+  }
+
+  /** The planned steps so far, in order. */
+  steps(): readonly DeployStep[] {
+    return [...this.#steps.values()];
+  }
+
+  refused(): readonly RefusedStep[] {
+    return [...this.#refused.values()];
+  }
+
+  plan(desired: string): DeployPlan {
+    return { desired, basis: this.#basis.relied(), steps: this.steps(), texts: this.texts.all() };
+  }
+
+  #readingOf(facts: View, lane: LaneId | undefined): Reading<View> {
+    return readThrough(this.#basis, { facts, observed: this.#observedView(lane), ...(lane !== undefined && { lane }) });
+  }
+
+  #view(lane: LaneId | undefined): View {
+    return { host: lane === undefined ? unknown('no single host') : hostOf({ hosts: this.#hosts, cluster: this.#cluster }, lane), cluster: this.#cluster };
+  }
+
+  #observedView(lane: LaneId | undefined): View {
+    return { host: lane === undefined ? unknown('no single host') : hostOf(this.#observed, lane), cluster: this.#observed.cluster };
+  }
+
+  #askAll({ actions }: Draft): void {
+    for (const { action } of actions) this.ask(action);
+  }
+
+  #expectNoStep(id: string): void {
+    if (this.#steps.has(id)) throw new Error(`two steps have the id ${id}`);
+  }
+
+  #refuseBlocked(draft: Draft): StepHandle | undefined {
+    const blocker = draft.needs?.find(({ step, when }) => when === 'succeeded' && this.#refused.has(step.id))?.step;
+    return blocker && this.refuse(draft.id, laneOf(draft), `needs ${blocker.id}, which is skipped`);
+  }
+
+  /** Plans the offered steps that the draft needs. Returns true if there were any. */
+  #takeOffers({ needs = [] }: Draft): boolean {
+    const taken = new Set(needs.flatMap(({ step }) => this.#offered.get(step.id) ?? []));
+    for (const offered of taken) {
+      this.#offered.delete(offered.id);
+      this.addMeans(offered);
+    }
+    return taken.size > 0;
+  }
+
+  /** Finds the actions of a draft that are still to be done. Each is judged on the predicted result of those before it. `unseen`: the first that cannot be judged. */
+  #judge(draft: Draft): Judged {
+    const lane = laneOf(draft);
+    const pending: Planned<Action>[] = [];
+    let after = this.#view(lane);
+    let unseen: string | undefined;
+    for (const planned of draft.actions) {
+      const bound = kindOf(planned.action);
+      const progress = planned.role === 'means' ? 'absent' : bound.progress(this.#readingOf(after, lane));
+      if (progress === 'done') continue;
+      if (progress === 'unknown') unseen ??= bound.words();
+      pending.push(planned);
+      if (planned.role === 'goal') after = bound.predict(after);
+    }
+    return { pending, unseen, after };
+  }
+
+  /** Makes the draft a step, and stores its predictions. */
+  #plan(draft: Draft, pending: readonly Planned<Action>[], after: View): StepHandle {
+    const { id, title, on } = draft;
+    this.#expectNoStep(id);
+    const { takesDown, gates, first } = guardOf(draft, pending);
+    const needs = this.#needsOf(draft, takesDown);
+    const provides = pending.flatMap(({ action }) => kindOf(action).provides()).map(({ slot }) => slot.slot);
+    const why = whyOf(pending.filter(({ role }) => role === 'goal').map(({ action }) => kindOf(action).words()));
+    this.#steps.set(id, {
+      id,
+      title,
+      why,
+      on,
+      needs,
+      provides,
+      ...(takesDown.length > 0 && { takesDown }),
+      gates: [...gates, ...(draft.gates ?? [])],
+      actions: [...first, ...pending],
+    });
+    for (const what of takesDown) this.#lastDown.set(what, id);
+    const lane = laneOf(draft);
+    if (lane !== undefined) this.#hosts[lane] = after.host;
+    this.#cluster = after.cluster;
+    return handle(id, 'planned');
+  }
+
+  /** Each planned step once. One that must succeed need not be listed as finished too. */
+  #needsOf(draft: Draft, takesDown: readonly string[]): readonly Need[] {
+    const needs = new Map<string, Need>();
+    for (const { step, when } of [...this.#held, ...(draft.needs ?? [])])
+      if (this.#steps.has(step.id) && needs.get(step.id)?.when !== 'succeeded') needs.set(step.id, { step: step.id, when });
+    for (const step of takesDown.flatMap((what) => this.#lastDown.get(what) ?? []))
+      if (!waitsFor([...needs.values()], step, this.#steps)) needs.set(step, { step, when: 'succeeded' });
+    return [...needs.values()];
+  }
+}
+
+const handle = (id: string, state: StepHandle['state']): StepHandle => ({ id, state }) as StepHandle;
+
+function laneOf(draft: Draft): LaneId | undefined {
+  return 'lane' in draft.on ? draft.on.lane : undefined;
+}
+
+const SHOWN_GOALS = 3;
+
+/** The first unmet goals, as text. The step's actions show all of them. */
+function whyOf(goals: readonly string[]): string {
+  if (goals.length === 0) return 'other steps need it';
+  const more = goals.length - SHOWN_GOALS;
+  return `still to do: ${goals.slice(0, SHOWN_GOALS).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+}
+
+interface Judged {
+  readonly pending: readonly Planned<Action>[];
+  readonly unseen: string | undefined;
+  readonly after: View;
+}
+
+function predicted(actions: readonly Planned<Action>[], view: View): View {
+  return actions.reduce((facts, { action }) => kindOf(action).predict(facts), view);
+}

@@ -1,0 +1,72 @@
+import type { Action } from '../../actions/action.ts';
+import type { Disruption } from '../../actions/disruption.ts';
+import type { Reported } from '../../model/reported.ts';
+import type { LaneId, Plan, Planned, Step } from '../../plan/plan.ts';
+import type { TurnOnControlPlane } from './disruption-guard.ts';
+import type { DraftNeed } from './step-handle.ts';
+
+/** A condition judged on fresh facts. */
+export type Gate =
+  /** All members vote and are healthy, so that one more can be added. */
+  | { readonly gate: 'etcd-joinable'; readonly deadlineMs: number }
+  /** The other members keep their quorum when the member of this node leaves for good. */
+  | { readonly gate: 'etcd-removable'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
+  /** The other members have a quorum of all while the member of this node stops for a short time. */
+  | { readonly gate: 'etcd-spared'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
+  /** The etcd members of these nodes list the same members. Each belongs to a control plane of the file or to one of `registered`. */
+  | { readonly gate: 'etcd-agreed'; readonly nodes: readonly string[]; readonly registered: readonly string[]; readonly deadlineMs: number }
+  /** The cluster hears neither from the kubelet of this node nor from its etcd member, so nothing there can still write to its volumes. */
+  | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
+  /** This new node is Ready. */
+  | { readonly gate: 'node-ready'; readonly node: string; readonly deadlineMs: number }
+  /** The node has its own identity everywhere. */
+  | { readonly gate: 'identity'; readonly node: string; readonly deadlineMs: number }
+  /** The API server of this node may stop for a moment. At least one other can be reached, and all that can be reached are ready. */
+  | { readonly gate: 'api-served-without'; readonly node: string; readonly others: readonly OwnServer[]; readonly deadlineMs: number }
+  /** Each of these control planes can be reached and has one of these lists of keys. Those with the same list have the same file. Each API server uses its file. */
+  | { readonly gate: 'encryption-in-use'; readonly nodes: readonly string[]; readonly keys: readonly (readonly string[])[]; readonly deadlineMs: number };
+
+/** A control plane and the URL of the API server on it, by its own address. */
+export interface OwnServer {
+  readonly node: string;
+  readonly server: Reported<'server'>;
+}
+
+export type DeployStep = Step<Action, Gate>;
+export type DeployPlan = Plan<Action, Gate>;
+
+/** The pool of control planes. Any healthy one can run the step. */
+export const CONTROL_PLANES = 'control-planes';
+
+/** Any healthy control plane except this one, for steps that change this one. */
+export type Pool = typeof CONTROL_PLANES | `${typeof CONTROL_PLANES} but ${string}`;
+
+export function controlPlanesBut(node: string): Pool {
+  return `${CONTROL_PLANES} but ${node}`;
+}
+
+/** The control plane that a pool leaves out. */
+export function leftOutOf(pool: string): string | undefined {
+  return pool.startsWith(`${CONTROL_PLANES} but `) ? pool.slice(`${CONTROL_PLANES} but `.length) : undefined;
+}
+
+/** A step as its planner drafts it, before its goals are checked. */
+export interface Draft {
+  readonly id: string;
+  readonly title: string;
+  readonly on: { readonly lane: LaneId } | { readonly anyOf: Pool };
+  readonly needs?: readonly DraftNeed[];
+  /** Conditions besides those that follow from what it disrupts. */
+  readonly gates?: readonly Gate[];
+  /** Disruptions that its actions do not show. */
+  readonly disrupts?: readonly Disruption[];
+  readonly turn?: TurnOnControlPlane;
+  /** Goals and means, in order. A later action may rely on those before it. */
+  readonly actions: readonly Planned<Action>[];
+}
+
+export const goal = (action: Action): Planned<Action> => ({ role: 'goal', action });
+export const means = (action: Action): Planned<Action> => ({ role: 'means', action });
+
+/** Time that a gate waits for etcd members that restart or elect a leader. */
+export const QUORUM_DEADLINE_MS = 60_000;

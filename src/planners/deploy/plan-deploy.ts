@@ -1,0 +1,187 @@
+import type { ByArchitecture } from '../../catalogue/architectures.ts';
+import type { Release } from '../../catalogue/release.ts';
+import { bareSnapshot } from '../../facts/bare-host.ts';
+import { joinProbes } from '../../facts/join-state.ts';
+import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { contextOf } from '../../model/cluster.ts';
+import type { Cluster, ClusterWide } from '../../model/cluster.ts';
+import { ALL_FEATURES, NO_FEATURES, withAsked } from '../../model/features.ts';
+import type { Features } from '../../model/features.ts';
+import { partsOf } from '../../parts/parts-of.ts';
+import type { Parts } from '../../parts/parts-of.ts';
+import { laneId } from '../../plan/plan.ts';
+import type { ArtifactRefs } from '../machine/artifact-refs.ts';
+import type { Change, Unsupported } from '../changes/change.ts';
+import { sortChanges } from '../changes/sort-changes.ts';
+import type { LeftOut, Removal } from '../changes/departures.ts';
+import { defaultsOfCluster } from '../changes/cluster-record.ts';
+import { listChanges } from '../changes/list-changes.ts';
+import { checkQuorum, expectedMembers } from '../board/check-quorum.ts';
+import { departureWarnings } from '../removal/departure-warnings.ts';
+import { departuresOf } from './deployment.ts';
+import { planPhases } from './phases.ts';
+import type { DraftBoard, RefusedStep } from '../board/draft-board.ts';
+import { patchPaths } from '../files/patches.ts';
+import { REGISTRY_LIST } from '../files/registries.ts';
+import { readAuthority } from './read-authority.ts';
+import type { QuorumNotes } from '../removal/remove-node.ts';
+import type { Restoration } from '../restore/restoration.ts';
+import { beginBoard } from '../restore/plan-set-aside.ts';
+import { restoreProbe } from '../restore/unfinished-restore.ts';
+import type { UnstartedMember } from '../nodes/unstarted-members.ts';
+import { needsEtcdBridge } from '../upgrade/needs-etcd-bridge.ts';
+import type { IsContent, Scene } from './planning.ts';
+import { traitProbes } from './planning.ts';
+import type { DeployPlan } from '../board/step-types.ts';
+import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
+import type { Start } from './decide-start.ts';
+import { decideStart } from './decide-start.ts';
+
+export interface DeployInput {
+  readonly cluster: Cluster;
+  /** Digest of the desired cluster. */
+  readonly desired: string;
+  readonly snapshot: Snapshot;
+  /** For the architecture of each observed node. */
+  readonly artifacts: ByArchitecture<ArtifactRefs>;
+  readonly release: Release;
+  /** Default: no file with a secret counts as up to date. */
+  readonly isContent?: IsContent;
+  /** Nodes that the user has named as dead. They leave although their machines cannot be reached. */
+  readonly dead?: ReadonlySet<string>;
+  /** Nodes that the user has named as reinstalled. Other bare machines are left out. Undefined if the plan is only shown. */
+  readonly reinstalled?: ReadonlySet<string> | undefined;
+  /** Members of the cluster that were not observed. They get no steps. */
+  readonly aside?: ReadonlySet<string>;
+  /** The only worker that an upgrade changes. Default: all of them. */
+  readonly until?: string | undefined;
+  /** A backup that becomes the contents of the cluster. If the machines have a cluster already, the plan is that of any other run. */
+  readonly restoration?: Restoration | undefined;
+}
+
+export interface DeployAnswer {
+  readonly plan: DeployPlan;
+  /** Steps that are left out, because something that they rely on could not be observed. */
+  readonly refused: readonly RefusedStep[];
+  /** Changes that this version does not support. Nothing may run while there are any. */
+  readonly unsupported: readonly Unsupported[];
+  /** Every difference between the file and the cluster. Empty if the cluster could not be observed. */
+  readonly changes: readonly Change[];
+  /** Nodes that leave, some of them to join again. The user must allow each by name. */
+  readonly removals: readonly Removal[];
+  /** etcd members that are removed because their join never finished. */
+  readonly unstarted: readonly UnstartedMember[];
+  /** Risks that the user should know before the run. */
+  readonly risks: readonly string[];
+  /** Set if the cluster could not be observed but may exist. Nothing may run then. */
+  readonly obscured: string | undefined;
+}
+
+/** Plans everything that is missing between the machines and the cluster of the file. Pure. */
+export function planDeploy(input: DeployInput): DeployAnswer {
+  const { board, ...drafted } = draftDeploy(input);
+  return { plan: board.plan(input.desired), refused: board.refused(), ...drafted };
+}
+
+/** Facts that decide whether there is a cluster. */
+const startProbes: readonly ProbeRequest[] = [
+  ...joinProbes,
+  ...traitProbes,
+  restoreProbe,
+  upgradeProbe,
+  { probe: 'file', path: CLUSTER_CA, text: true },
+  { probe: 'file', path: REGISTRY_LIST, text: true },
+  ...patchPaths.map((path) => ({ probe: 'file', path, text: true }) as const),
+];
+
+/** The probes that the planner needs on every host. It finds them by planning for machines without any software, because no goal is met there. */
+export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'>): readonly ProbeRequest[] {
+  const nodes = twoOfEachSort(cluster.nodes);
+  const lanes = nodes.map(({ name }) => laneId(name));
+  const { board } = draftDeploy({ ...input, cluster: { ...cluster, nodes }, snapshot: bareSnapshot(lanes, startProbes) });
+  return [...board.probes(), ...startProbes];
+}
+
+/** Two nodes of each sort, so that one joins another. A thousand similar workers need the same probes. */
+function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
+  const seen = new Map<string, number>();
+  return nodes.filter(({ name, role, labels, taints, args }) => {
+    const given = [Object.keys(labels.openFor(name)), taints.openFor(name), ...Object.values(args.openFor(name))].map(({ length }) => length > 0);
+    const sort = `${role} ${given.join(' ')}`;
+    const count = (seen.get(sort) ?? 0) + 1;
+    seen.set(sort, count);
+    return count <= 2;
+  });
+}
+
+interface Drafted extends Omit<DeployAnswer, 'plan' | 'refused'> {
+  readonly board: DraftBoard;
+}
+
+function draftDeploy(input: DeployInput): Drafted {
+  const { cluster, dead = new Set(), reinstalled, aside = new Set(), until } = input;
+  const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
+  const { board, snapshot } = beginBoard(input, contexts);
+  const start = decideStart(board, contexts, { ...input, snapshot });
+  const isRunning = 'living' in start;
+  // All this comes before the first draft, because drafts change the predicted facts.
+  const changes = 'obscured' in start ? [] : listChanges(cluster, board, { isRunning });
+  const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted: isRunning ? snapshot.cluster : undefined, dead, reinstalled });
+  const scene = sceneOf(input, board, start, { ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined, leftOut: leftOutNodes(leftOut, changes) });
+  const notes: QuorumNotes = { refused: [], risks: [...departureWarnings(board, removals, cluster.nodes)] };
+  const members = isRunning ? expectedMembers(scene, contexts) : [];
+  const leaving = departuresOf(board, removals, contexts);
+  const concerned = contexts.filter(({ node }) => !aside.has(node.name));
+  const { unstarted } = planPhases({
+    scene,
+    cluster,
+    contexts,
+    concerned,
+    staying: concerned.filter((context) => !leaving.rejoins.some((rejoin) => rejoin.context === context)),
+    isRunning,
+    creator: 'init' in start ? start.init : undefined,
+    hosts: knownHosts(snapshot).map(([, facts]) => facts),
+    leaving,
+    upgrade: changes.some((change) => change.change === 'version' && change.why === undefined) ? { rollout: cluster.rollout, until } : undefined,
+    notes,
+  });
+  checkQuorum(board.steps(), members, notes);
+  const obscured = 'obscured' in start ? start.obscured : undefined;
+  return { board, changes, removals, unstarted, unsupported: [...unsupported, ...notes.refused], risks: notes.risks, obscured };
+}
+
+function leftOutNodes(waiting: readonly LeftOut[], changes: readonly Change[]): Scene['leftOut'] {
+  const damaged = changes.flatMap((change) => (change.change === 'strange' && change.isMember ? [[change.node, change.why] as const] : []));
+  return new Map([...waiting.map(({ node, leftOut }) => [node, leftOut] as const), ...damaged]);
+}
+
+function sceneOf(input: DeployInput, board: DraftBoard, start: Start, found: Pick<Scene, 'ca' | 'leftOut'>): Scene {
+  const { cluster, artifacts, release, isContent = () => false } = input;
+  const { wide } = cluster;
+  const restoration = 'init' in start ? input.restoration : undefined;
+  const defaults = restoration?.defaults ?? defaultsFrom(board, start, wide);
+  return { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, restoration, ...found };
+}
+
+/** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
+function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<ClusterWide, 'defaults'>): Features {
+  if ('living' in start) return withAsked(defaultsOfCluster(board), defaults);
+  return 'init' in start ? ALL_FEATURES : NO_FEATURES;
+}
+
+/** The parts of the plan for these machines. It needs only their artifacts. */
+export function plannedParts({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
+  const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
+  const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
+  return partsOf({ wide: cluster.wide, defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide) });
+}
+
+/** Whether the plan for these machines first changes the version of etcd. Only then does it need the artifacts for that. */
+export function plansEtcdBridge({ cluster, release, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): boolean {
+  const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
+  const { board } = beginBoard(input, contexts);
+  return contexts.some((context) => needsEtcdBridge(board, context, release));
+}

@@ -1,0 +1,41 @@
+import { describe, expect, it } from 'vitest';
+import type { FileFact } from '../../facts/host-facts.ts';
+import { foreign } from '../../model/foreign.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { KUBELET_PATCH, componentPatch } from '../files/patches.ts';
+import { planDeploy } from './plan-deploy.ts';
+import type { DeployAnswer } from './plan-deploy.ts';
+import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { inputFor } from '../testing/deploy-input.ts';
+import { livingSnapshot, withCluster, withFiles } from '../testing/running.ts';
+
+const cluster = clusterOf(plainEntry);
+const living = livingSnapshot(cluster);
+const plan = (snapshot: Snapshot): DeployAnswer => planDeploy(inputFor(cluster, snapshot));
+
+const patchFile = (text: string): FileFact => ({ type: 'file', sha256: 'f00d', sizeBytes: 1, mode: '600', owner: 'root:root', text });
+
+const withEntry = (configMap: string, entry: string, text: string): Snapshot =>
+  withCluster(living, ({ configMaps }) => ({ configMaps: { ...configMaps, [configMap]: { ...configMaps[configMap], [entry]: foreign(text) } } }));
+
+describe('an entry of the cluster that cannot be read is named, and nothing runs', () => {
+  it.each([
+    ['kube-system/kubeadm-config', 'ClusterConfiguration', 'a: b: c\n d'],
+    ['kube-system/kubeadm-config', 'ClusterConfiguration', 'only words'],
+    ['kube-system/kubeadm-config', 'ClusterConfiguration', 'apiServer: { certSANs: 7 }'],
+    ['kube-system/kubeadm-config', 'ClusterConfiguration', 'scheduler: { extraArgs: profiling }'],
+    ['kube-system/kubewright', 'applied.json', '{'],
+    ['kube-system/kubewright', 'applied.json', '[]'],
+    ['kube-system/kubewright', 'applied.json', '{"networkPlugin":"flannel"}'],
+  ])('%s, %s: %j', (configMap, entry, text) => {
+    const { unsupported } = plan(withEntry(configMap, entry, text));
+    expect(unsupported).toEqual([{ where: configMap, why: expect.stringContaining(`${entry} cannot be read`) }]);
+  });
+});
+
+it.each([
+  ['a worker', 'w-1', KUBELET_PATCH],
+  ['a control plane', 'cp-2', componentPatch('apiServer')],
+])('a patch file of %s that cannot be read keeps no plan from being made', (_, node, path) => {
+  for (const text of ['a: b: c\n d', 'only words', '7', '[null]']) expect(() => plan(withFiles(living, node, { [path]: patchFile(text) }))).not.toThrow();
+});

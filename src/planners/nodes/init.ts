@@ -1,0 +1,108 @@
+import { decideConntrack } from '../../facts/decisions/conntrack.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import type { HostTraits } from '../../facts/host-traits.ts';
+import { initState } from '../../facts/join-state.ts';
+import { CLUSTER_CA, SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import type { Action } from '../../actions/action.ts';
+import type { Content, Planned } from '../../plan/plan.ts';
+import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import type { StepHandle, SomeStep, DraftNeed } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { TOKEN_MARK, initConfiguration, nodeRemarks } from '../documents/kubeadm-node.ts';
+import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
+import { nodeText, sharedText } from '../documents/shared-text.ts';
+import { withSlots } from '../documents/with-slots.ts';
+import { modeActions } from '../files/modes.ts';
+import { restoreActions } from '../restore/plan-restored.ts';
+import type { Scene } from '../deploy/planning.ts';
+import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, laneOfNode, traitsOf } from '../deploy/planning.ts';
+import { sharedSecrets } from './shared-secrets.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+
+export const CA_STEP = 'cluster/ca';
+export const TOKEN_STEP = 'cluster/token';
+/** As long as the token of `kubeadm init`. */
+const TOKEN_MINUTES = 24 * 60;
+
+/** The steps that create the cluster. */
+export interface Creation {
+  readonly init: StepHandle;
+  readonly token?: StepHandle;
+}
+
+/** Drafts the creation of the cluster on one control plane. Nothing remembers later which one it was. */
+export function planInit(scene: Scene, context: NodeContext, hosts: readonly HostFacts[], images: SomeStep): Creation {
+  const { node } = context;
+  const { board } = scene;
+  const [id, lane] = [`${node.name}/init`, laneOfNode(context)];
+  const traits = traitsOf(scene, context);
+  if (traits === undefined) return { init: board.refuse(id, lane, 'the machine could not be checked') };
+  const reset = goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true });
+  const isInterrupted = initState(node.name, board.reading(lane)) === 'partial';
+  const clean = isInterrupted ? board.add({ id: `${node.name}/clean`, title: 'clean up after an interrupted kubeadm init', on: { lane }, actions: [reset] }) : undefined;
+  // It needs the same steps as init, so that no token is made if init cannot run.
+  const token = board.addMeans({
+    id: TOKEN_STEP,
+    title: 'make a bootstrap token',
+    on: { lane },
+    needs: after(images),
+    actions: [means({ kind: 'token-generate', slot: TOKEN_SLOT })],
+  });
+  const init = board.add({
+    id,
+    title: scene.restoration === undefined ? 'create the cluster' : 'create the cluster from the backup',
+    on: { lane },
+    needs: after(images, clean, token),
+    actions: [
+      ...beforeInit(scene, context),
+      goal({ kind: 'kubeadm-init', node: node.name, config: initContent(scene, context, traits, hosts) }),
+      goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
+      ...modeActions(node.role, scene.defaults),
+    ],
+  });
+  return { init, token };
+}
+
+/** Files that kubeadm does not make. */
+function beforeInit(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
+  if (scene.restoration !== undefined) return restoreActions(scene, context, scene.restoration);
+  return scene.defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
+}
+
+function initContent(scene: Scene, context: NodeContext, traits: HostTraits, hosts: readonly HostFacts[]): Content {
+  const conntrack = decideConntrack(hosts);
+  const shared = sharedText(clusterConfiguration(scene.wide, scene.defaults), kubeletConfiguration(scene.wide, scene.defaults), kubeProxyConfiguration(scene.wide, conntrack));
+  const own = `${nodeRemarks(traits)}# conntrack of kube-proxy: ${conntrack.why}\n${nodeText(initConfiguration(context, traits, { isRestored: scene.restoration !== undefined }))}`;
+  return withSlots(scene.board.texts, `${own}---\n${shared}`, { [TOKEN_MARK]: TOKEN_SLOT });
+}
+
+/** Drafts the step that reads the cluster's CA and its pin, which proxies and joins need. The files exist as soon as init has ended. */
+export function planAuthority({ board }: Scene, init: SomeStep): StepHandle {
+  const authority = { title: 'the certificate authority', files: [{ path: CLUSTER_CA, slot: CA_SLOT }], pin: { path: CLUSTER_CA, slot: PIN_SLOT } };
+  return board.addMeans({
+    id: CA_STEP,
+    title: 'read the CA certificate',
+    on: { anyOf: CONTROL_PLANES },
+    needs: after(init),
+    actions: [means({ kind: 'read-files', ...authority })],
+  });
+}
+
+/** Drafts the token with which nodes join a running cluster. */
+export function planToken({ board }: Scene, api: readonly DraftNeed[]): StepHandle {
+  const actions = [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })];
+  return board.addMeans({ id: TOKEN_STEP, title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
+}
+
+/** Drafts the step that reads the keys for control planes that join. `creator`: the control plane that runs init in this plan. */
+export function planSharedKeys({ board, defaults }: Scene, creator: NodeContext | undefined, api: readonly DraftNeed[]): StepHandle {
+  return board.addMeans({
+    id: 'cluster/pki',
+    title: 'read the keys that joining control planes need',
+    // Only the creator has the keys. In the pool, the step would queue behind all add-ons.
+    on: creator === undefined ? { anyOf: CONTROL_PLANES } : { lane: laneOfNode(creator) },
+    needs: api,
+    actions: [means({ kind: 'read-files', title: 'the authorities, both halves', files: sharedSecrets(defaults) })],
+  });
+}

@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { planDeploy } from '../deploy/plan-deploy.ts';
+import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { bareMachines, inputFor } from '../testing/deploy-input.ts';
+
+it.each([
+  ['flannel', ['pause', 'kube-proxy', 'flannel-cni-plugin', 'flannel', 'kube-router']],
+  ['none', ['pause', 'kube-proxy']],
+] as const)('only workers unpack the images of the network while they join: plugin %s', (plugin, roles) => {
+  const cluster = clusterOf({ ...plainEntry, plugin });
+  const input = inputFor(cluster, bareMachines(cluster));
+  const joins = planDeploy(input).plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'kubeadm-join' ? [action] : [])));
+  expect(Object.fromEntries(joins.map(({ node, firstImages = [] }) => [node, firstImages]))).toEqual({
+    'cp-2': [],
+    'cp-3': [],
+    'w-1': roles.map((role) => input.release.images[role]),
+  });
+});

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { KUBELET_ADDRESSES, KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { NO_FEATURES } from '../../model/features.ts';
+import { foreign } from '../../model/foreign.ts';
+import { clusterConfiguration } from '../documents/kubeadm-shared.ts';
+import { sharedText } from '../documents/shared-text.ts';
+import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
+import { planDeploy } from '../deploy/plan-deploy.ts';
+import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { bareMachines, inputFor } from '../testing/deploy-input.ts';
+import { livingSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
+import { sharedBytes } from '../testing/plan-bytes.ts';
+
+const cluster = clusterOf(plainEntry);
+const living = livingSnapshot(cluster);
+const planOf = (snapshot: Snapshot) => planDeploy(inputFor(cluster, snapshot)).plan;
+const stepsOf = (snapshot: Snapshot) => planOf(snapshot).steps.map(({ id }) => id);
+const LIST = `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`;
+
+/** A cluster with the first defaults, which recorded no version. */
+const withFirstDefaults = (snapshot: Snapshot): Snapshot =>
+  withCluster(snapshot, ({ configMaps }) => ({
+    configMaps: {
+      ...configMaps,
+      'kube-system/kubeadm-config': { ClusterConfiguration: foreign(sharedText(clusterConfiguration(cluster.wide, NO_FEATURES))) },
+      'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}') },
+    },
+  }));
+
+it('has kubelets of new clusters ask for serving certificates that API servers and metrics-server verify', () => {
+  const shared = sharedBytes(planOf(bareMachines(cluster)));
+  expect(shared).toContain('serverTLSBootstrap: true');
+  expect(shared).toContain('name: kubelet-certificate-authority');
+  expect(shared).not.toContain('--kubelet-insecure-tls');
+});
+
+it('lists the addresses before nodes join, and waits for each certificate', () => {
+  const { steps } = planOf(bareMachines(cluster));
+  const [list] = steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'kubelet-addresses' ? [action.addresses] : [])));
+  expect(list).toEqual(Object.fromEntries(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)])));
+  expect(steps.filter(({ id }) => id.endsWith('/certificate')).map(({ id }) => id)).toEqual(cluster.nodes.map(({ name }) => `${name}/certificate`));
+});
+
+it('plans only the wait where a run died before the certificate came', () => {
+  const waiting = withHost(living, 'w-1', ({ certificates }) => ({
+    certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE)),
+  }));
+  expect(stepsOf(living)).toEqual([]);
+  expect(stepsOf(waiting)).toEqual(['w-1/certificate']);
+});
+
+it('takes a node out of the list that the cluster file does not have', () => {
+  const longer = withCluster(living, ({ configMaps }) => ({ configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } } }));
+  expect(stepsOf(longer)).toEqual(['cluster/addresses']);
+});
+
+it('changes nothing of this in clusters with the first defaults, and joins nodes to them as before', () => {
+  const { steps } = planOf(withFirstDefaults(neverJoined(living, cluster, 'w-1')));
+  const text = JSON.stringify(steps);
+  expect(steps.map(({ id }) => id)).toContain('w-1/join');
+  for (const word of [KUBELET_APPROVER_UNIT, KUBELET_ADDRESSES.name, 'kubelet-certificate']) expect(text).not.toContain(word);
+});

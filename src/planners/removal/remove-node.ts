@@ -1,0 +1,217 @@
+import type { FactKey } from '../../plan/fact.ts';
+import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import type { View } from '../../facts/snapshot.ts';
+import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
+import { hostTraces } from '../../facts/join-state.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { judgeQuorum } from '../../model/quorum.ts';
+import { parseReported } from '../../model/reported.ts';
+import { laneId } from '../../plan/plan.ts';
+import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
+import type { SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
+import { after, isPlanned } from '../board/step-handle.ts';
+import { Turns } from '../board/turns.ts';
+import type { Unsupported } from '../changes/change.ts';
+import { needsDrain, isDown } from '../changes/departures.ts';
+import type { Removal } from '../changes/departures.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { planMachineReset } from '../reset/plan-machine-reset.ts';
+import { resetProbes } from '../reset/plan-reset.ts';
+import { QUORUM_DEADLINE_MS, controlPlanesBut, goal } from '../board/step-types.ts';
+import type { Draft } from '../board/step-types.ts';
+
+/** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
+const SILENT_DEADLINE_MS = 120_000;
+
+/** Probes for the machine of a node that leaves. */
+export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }];
+
+/** The address of a node's member, as etcd knows it. The node's own report could name the member of another node. */
+const peerOf = (node: string): FactKey<View, string> =>
+  clusterKey(`peer URL of ${node}`, ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.find(({ name }) => name === node)?.peerURLs[0] ?? '') : ''), String);
+
+/** Effects on the quorum of etcd if nodes leave. */
+export interface QuorumNotes {
+  /** Nodes that may not leave. Nothing runs while there are any. */
+  readonly refused: Unsupported[];
+  /** Warnings that one more failure would stop writes. */
+  readonly risks: string[];
+}
+
+const membersKey = clusterKey(
+  'etcd members and who is healthy',
+  ({ etcdMembers }): readonly EtcdMemberFact[] => (etcdMembers.state === 'known' ? etcdMembers.value : []),
+  (members) => members.map(({ name, isHealthy }) => `${name}${isHealthy ? '' : ' (down)'}`).join(' '),
+);
+
+/** Checks the quorum on the predicted members after the steps so far. The gate checks again on fresh facts. */
+function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: QuorumNotes): boolean {
+  const members = board.read(undefined, membersKey) ?? [];
+  const isOwn = ({ name }: EtcdMemberFact): boolean => name === node;
+  if (!members.some(isOwn)) return true;
+  const verdict = judgeQuorum(members, { change: 'leaves', node, isOwn });
+  const where = `node ${node}`;
+  if (!verdict.isPermitted && !refused.some((other) => other.where === where)) refused.push({ where, why: `it cannot leave etcd: ${verdict.why}` });
+  if (verdict.isPermitted && verdict.spare === 0)
+    risks.push(`after ${node} has left etcd, the failure of one more control plane stops all writes until another one joins or recovers`);
+  return verdict.isPermitted;
+}
+
+const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+
+/** Steps of the plan that every removal relies on. */
+export interface RemovalBasis {
+  readonly notes: QuorumNotes;
+  /** Saves etcd. It is offered, and planned before the first member leaves. */
+  readonly saved: SomeStep;
+  /** Records the machines that stay as they are. */
+  readonly departed: SomeStep;
+  /** The removals of members that are down, which come before everything else. */
+  readonly downMembers: ReadonlyMap<string, LeavingMember | undefined>;
+}
+
+/** The nodes that take the pods of a drained one. */
+export interface PodTakers {
+  /** Nodes that stay in the cluster as they are. */
+  readonly members: readonly string[];
+  readonly labels: readonly SomeStep[];
+  readonly addons: readonly SomeStep[];
+}
+
+interface RemovalOrder extends RemovalBasis {
+  readonly needs: readonly DraftNeed[];
+  /** Pods move earlier than the rest. Default: `needs`. */
+  readonly beforeDrain?: readonly DraftNeed[];
+  readonly takers?: PodTakers;
+}
+
+/** The step that removes a member, and the address that etcd had for it. */
+export interface LeavingMember {
+  readonly step: StepHandle;
+  readonly address: string;
+}
+
+/** The steps by which a node leaves. It has none if the quorum does not allow that. */
+export interface RemovalSteps {
+  readonly removal: Removal;
+  readonly drain?: SomeStep;
+  readonly member?: LeavingMember | undefined;
+  readonly reset?: SomeStep;
+  /** The last one: it deletes the Node object. */
+  readonly forgotten?: StepHandle;
+}
+
+const NO_TAKERS: PodTakers = { members: [], labels: [], addons: [] };
+
+/**
+ * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
+ * plugin yet.
+ */
+function planDrain(board: DraftBoard, { node, lane, health }: Removal, needs: readonly DraftNeed[], takers: PodTakers): StepHandle {
+  const unawaited = unawaitedNodes(board, takers.members);
+  const labels = after(...takers.labels.filter(isPlanned));
+  const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
+  // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
+  const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))]))] : [];
+  return board.add({
+    id: `${node}/drain`,
+    title: `drain ${node}`,
+    on: { anyOf: controlPlanesBut(lane) },
+    needs: [...needs, ...first],
+    actions: [goal({ kind: 'node-drained', node, ...(health !== 'healthy' && { isCutOff: true }) })],
+  });
+}
+
+/**
+ * Drafts the removal of one node. Its pods move first, while its own API server still runs. A control plane then hands over, leaves the service `kubernetes` and, through another
+ * member, etcd. Only then its machine is stopped and given back, and its Node object is deleted last. So the next run sees everything that is not done yet. If a node is down, its
+ * member goes first, and its pods are freed once nothing runs on its machine.
+ */
+export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalOrder): RemovalSteps {
+  const { needs, beforeDrain = needs, takers = NO_TAKERS, notes, saved } = order;
+  if (!mayLeave(board, removal, notes)) return { removal };
+  const { node, lane, health, successor } = removal;
+  const others = { anyOf: controlPlanesBut(lane) } as const;
+  const hasMachine = hostTraces(board.reading(lane)) === 'some';
+  const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, takers) : undefined;
+  const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
+  const rejoins = successor !== undefined && lane === laneId(successor);
+  const reset = hasMachine ? planMachineReset(board, { node, lane, needs: [...needs, ...after(drain, member?.step)], rejoins }).step : undefined;
+  const stopped = [...needs, ...after(member?.step, reset)];
+  // A silent kubelet confirms no unmounts either.
+  const freed = health === 'healthy' ? undefined : board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped });
+  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: [...stopped, ...after(freed, removal.abandoned === undefined ? undefined : order.departed)] });
+  return { removal, drain, member, reset, forgotten };
+}
+
+/** Releases the pods and volumes of a node, once the cluster no longer hears from it. */
+export function freeDraft(node: string, deadlineMs: number): Omit<Draft, 'on'> {
+  const title = `release the pods and volumes of ${node}`;
+  return { id: `${node}/free`, title, gates: [{ gate: 'node-silent', node, deadlineMs }], actions: [goal({ kind: 'node-out-of-service', node })] };
+}
+
+export function forgetDraft(node: string): Omit<Draft, 'on'> {
+  return { id: `${node}/forget`, title: `delete the Node object of ${node}`, actions: [goal({ kind: 'node-absent', node })] };
+}
+
+interface RemovalsOrder extends RemovalBasis {
+  readonly needs: readonly DraftNeed[];
+  /** The steps after which no proxy leads to the old nodes. Drains do not wait for them. */
+  readonly proxies: readonly SomeStep[];
+  readonly takers?: PodTakers;
+}
+
+/** Drafts removals one after another. Pods move as soon as all new nodes can take them. */
+export function planRemovals(board: DraftBoard, removals: readonly Removal[], { needs, proxies, ...order }: RemovalsOrder): readonly RemovalSteps[] {
+  const turns = new Turns(board);
+  return removals.map((removal) => {
+    const beforeDrain = [...needs, ...turns.needs()];
+    const steps = planRemoval(board, removal, { ...order, needs: [...beforeDrain, ...after(...proxies)], beforeDrain });
+    turns.waitFor(steps.forgotten);
+    return steps;
+  });
+}
+
+/** Drafts the removal of members that are down, and lets all later steps wait for it. Until then, etcd takes no new member, and no other member may stop. */
+export function planDownMembers(board: DraftBoard, removals: readonly Removal[], { notes, saved }: Pick<RemovalBasis, 'notes' | 'saved'>): RemovalBasis['downMembers'] {
+  const members = new Map(
+    removals.map((removal) => [removal.node, mayLeave(board, removal, notes) ? planMember(board, removal, { needs: [], saved, isOrderly: false }) : undefined]),
+  );
+  board.hold(after(...[...members.values()].map((member) => member?.step)));
+  return members;
+}
+
+interface MemberOrder {
+  readonly needs: readonly DraftNeed[];
+  readonly saved: SomeStep;
+  readonly drain?: SomeStep;
+  readonly isOrderly: boolean;
+}
+
+/** A running member is removed while it still runs. If there are only two, the other one could not agree to the removal alone. */
+function planMember(board: DraftBoard, { node, lane, health }: Removal, { needs, saved, drain, isOrderly }: MemberOrder): LeavingMember | undefined {
+  const peerURL = parseReported('server', board.read(undefined, peerOf(node)));
+  if (peerURL === undefined) return undefined;
+  const gates = [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }] as const;
+  const retirement: Draft = {
+    id: `${node}/retire`,
+    title: 'hand over leadership and stop the control plane',
+    on: { lane },
+    needs: [...needs, ...after(drain)],
+    gates,
+    actions: [goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) })],
+  };
+  const retired = isOrderly ? board.add(retirement) : undefined;
+  const address = new URL(peerURL).hostname;
+  const [endpoint, member] = [goal({ kind: 'endpoint-absent', node, address }), goal({ kind: 'member-absent', node, peerURL })];
+  const step = board.add({
+    id: `${node}/leave-etcd`,
+    title: `remove ${node} from etcd`,
+    on: { anyOf: controlPlanesBut(lane) },
+    needs: [...needs, ...after(saved, retired)],
+    gates,
+    actions: isOrderly ? [endpoint, member] : [member, endpoint],
+  });
+  return { step, address };
+}
