@@ -41,14 +41,14 @@ async function measure(small: SimWorld, cluster: Cluster): Promise<Spent> {
 /** Machines that create their answers only once, so that kubewright is measured and not the simulation. */
 function remembering(fleet: Fleet): Fleet {
   return new Map(
-    [...fleet].map(([lane, host]) => {
+    [...fleet].map(([hostId, host]) => {
       const answers = new Map<string, Promise<string>>();
       const read: typeof host.read = (script, options) => {
         const answer = answers.get(script) ?? host.read(script, options);
         answers.set(script, answer);
         return answer;
       };
-      return [lane, { ...host, read }];
+      return [hostId, { ...host, read }];
     }),
   );
 }

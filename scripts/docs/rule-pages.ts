@@ -3,7 +3,7 @@ import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
 import type { Rule } from '../../src/rules/rule.ts';
 import { markdownTable } from './markdown-table.ts';
 
-const MENDED = '`kubewright audit --fix` does it, and shows the plan first.';
+const REPAIRED = '`kubewright audit --fix` does it, and shows the plan first.';
 const BY_HAND = '`kubewright audit --fix` leaves this to you.';
 
 /** Rules that are judged together. */
@@ -15,7 +15,7 @@ interface RuleSet {
   readonly about: string;
   readonly rules: readonly Rule<never>[];
   /** Whether a command repairs their findings. */
-  readonly isMendable: boolean;
+  readonly isRepairable: boolean;
 }
 
 export const RULE_FOLDERS = ['docs/rules', 'docs/rules/preflight'] as const;
@@ -27,7 +27,7 @@ const sets: readonly RuleSet[] = [
     heading: 'Rules of `kubewright audit`',
     about: 'The most urgent rules come first. `kubewright audit --explain CODE` shows the same text.',
     rules: auditRules,
-    isMendable: true,
+    isRepairable: true,
   },
   {
     folder: RULE_FOLDERS[1],
@@ -36,7 +36,7 @@ const sets: readonly RuleSet[] = [
     about:
       '`kubewright plan` and `kubewright apply` check these rules before any change. `kubewright apply --check` does only that. An error stops the run. To continue despite a warning, pass `--allow CODE` or `--allow CODE=NODE`. A notice needs nothing. Most rules apply only to machines that are not nodes yet.',
     rules: preflightRules,
-    isMendable: false,
+    isRepairable: false,
   },
 ];
 
@@ -58,19 +58,19 @@ const sentence = (text: string): string => `${NAMES.test(text) ? text : `${text.
 const noteOf = ({ source }: RuleSet): string => `Generated from \`${source}\` by \`make generate\`: do not edit.`;
 
 function listPage(set: RuleSet): string {
-  const { isMendable } = set;
-  const rows = set.rules.map(({ code, severity, title, isMended }) => [
+  const { isRepairable } = set;
+  const rows = set.rules.map(({ code, severity, title, isRepaired }) => [
     `[\`${code}\`](${code}.md)`,
     severity,
-    ...(isMendable ? [isMended === true ? 'yes' : 'by hand'] : []),
+    ...(isRepairable ? [isRepaired === true ? 'yes' : 'by hand'] : []),
     title,
   ]);
-  const columns = ['code', 'severity', ...(isMendable ? ['`--fix`'] : []), 'what it finds'];
+  const columns = ['code', 'severity', ...(isRepairable ? ['`--fix`'] : []), 'what it finds'];
   return `${[`# ${set.heading}`, noteOf(set), set.about, markdownTable(columns, rows)].join('\n\n')}\n`;
 }
 
-function rulePage({ code, severity, grades, title, why, fix, isMended }: Rule<never>, set: RuleSet): string {
+function rulePage({ code, severity, grades, title, why, fix, isRepaired }: Rule<never>, set: RuleSet): string {
   const severities = [`Severity: ${severity}.`, ...(grades === undefined ? [] : [sentence(grades)])].join(' ');
   const sections = [`# \`${code}\``, noteOf(set), sentence(title), severities, `## Why it matters\n\n${sentence(why)}`];
-  return `${[...sections, `## What to do\n\n${sentence(fix)}`, ...(set.isMendable ? [isMended === true ? MENDED : BY_HAND] : [])].join('\n\n')}\n`;
+  return `${[...sections, `## What to do\n\n${sentence(fix)}`, ...(set.isRepairable ? [isRepaired === true ? REPAIRED : BY_HAND] : [])].join('\n\n')}\n`;
 }

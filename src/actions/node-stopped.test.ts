@@ -180,7 +180,7 @@ describe('a node that is stopped', () => {
     expect(root.ledgerFacts().containers).toBe(0);
   });
 
-  it('is foretold with all else that its ledger says: what was sent, and of which cluster it is', () => {
+  it('is predicted with all else that its ledger says: what was sent, and of which cluster it is', () => {
     const before = { items: [RUNTIME_TREE], containers: 2, others: ['moby/a1'], uploads: 3, claim: { cluster: 'demo', authority: 'd1' } };
     const view: View = { host: known({ ...bareHost('w-1'), ledger: before }), cluster: unknown('not there yet') };
     const { host } = kindOf({ ...STOP, others: ['moby/a1'] }).predict(view);

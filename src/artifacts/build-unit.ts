@@ -19,9 +19,9 @@ import type { Tool } from './requirements.ts';
 /** Artifacts that are made together, in one run of a compiler. */
 export interface BuildUnit {
   /**
-   * Units of the same lane share most of their work, so they never run at the same time, in any process. The later one finds the shared results in Go's caches.
+   * Units of the same group share most of their work, so they never run at the same time, in any process. The later one finds the shared results in Go's caches.
    */
-  readonly lane: string;
+  readonly group: string;
   readonly outputs: readonly ArtifactName[];
   readonly inputs: readonly ArtifactName[];
   readonly tools: readonly Tool[];
@@ -75,13 +75,13 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
   ];
 }
 
-type MakeGoUnit = (lane: string, module: GoModule, names?: readonly BinaryName[], tools?: readonly Tool[]) => BuildUnit;
+type MakeGoUnit = (group: string, module: GoModule, names?: readonly BinaryName[], tools?: readonly Tool[]) => BuildUnit;
 
 function goUnitsWith(toolchain: string): MakeGoUnit {
-  return (lane, module, names, tools = ['go']) => {
+  return (group, module, names, tools = ['go']) => {
     const { packages, ...shared } = module;
     return {
-      lane,
+      group,
       outputs: names ?? (Object.keys(packages) as BinaryName[]),
       inputs: [],
       tools,
@@ -93,7 +93,7 @@ function goUnitsWith(toolchain: string): MakeGoUnit {
 }
 
 const pauseUnit: BuildUnit = {
-  lane: 'pause',
+  group: 'pause',
   outputs: ['pause'],
   inputs: [],
   tools: ['gcc', 'libc'],
@@ -105,7 +105,7 @@ const pauseUnit: BuildUnit = {
 };
 
 const imageBaseUnit: BuildUnit = {
-  lane: 'image-base',
+  group: 'image-base',
   outputs: ['image-base'],
   inputs: [],
   tools: ['mmdebstrap'],
@@ -116,7 +116,7 @@ const imageBaseUnit: BuildUnit = {
 };
 
 const ipsetLayerUnit: BuildUnit = {
-  lane: 'image-ipset',
+  group: 'image-ipset',
   outputs: ['image-ipset'],
   inputs: [],
   tools: ['mmdebstrap'],
@@ -127,7 +127,7 @@ const ipsetLayerUnit: BuildUnit = {
 };
 
 export const hostPackagesUnit: BuildUnit = {
-  lane: 'host-packages',
+  group: 'host-packages',
   outputs: ['host-packages'],
   inputs: [],
   tools: ['mmdebstrap'],
@@ -140,7 +140,7 @@ export const hostPackagesUnit: BuildUnit = {
 function archiveUnit(name: ImageArchiveName, release: Release): BuildUnit {
   const definitions = archiveImages(name, release);
   return {
-    lane: name,
+    group: name,
     outputs: [name],
     inputs: inputsOf(definitions),
     tools: [],

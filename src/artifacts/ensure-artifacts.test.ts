@@ -25,7 +25,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true, force: true }));
 
 interface Unit {
-  readonly lane: string;
+  readonly group: string;
   readonly outputs: readonly ArtifactName[];
   readonly inputs?: readonly ArtifactName[];
   readonly before?: (signal: AbortSignal) => Promise<void>;
@@ -33,9 +33,9 @@ interface Unit {
 }
 
 /** A unit whose outputs contain their own names and those of their inputs. */
-function unit({ lane, outputs, inputs = [], before, recipe = 'r' }: Unit): BuildUnit {
+function unit({ group, outputs, inputs = [], before, recipe = 'r' }: Unit): BuildUnit {
   return {
-    lane,
+    group,
     outputs,
     inputs,
     tools: [],
@@ -52,9 +52,9 @@ function unit({ lane, outputs, inputs = [], before, recipe = 'r' }: Unit): Build
 }
 
 const graph = (...units: readonly BuildUnit[]) => buildGraph(known, root, units);
-const kubernetes = unit({ lane: 'go-kubernetes', outputs: ['kubeadm', 'kubelet', 'kube-proxy'] });
-const archive = unit({ lane: 'images-node', outputs: ['images-node'], inputs: ['kube-proxy', 'pause'] });
-const pause = unit({ lane: 'pause', outputs: ['pause'] });
+const kubernetes = unit({ group: 'go-kubernetes', outputs: ['kubeadm', 'kubelet', 'kube-proxy'] });
+const archive = unit({ group: 'images-node', outputs: ['images-node'], inputs: ['kube-proxy', 'pause'] });
+const pause = unit({ group: 'pause', outputs: ['pause'] });
 
 describe('ensureGraph', () => {
   it('makes only what is asked for, names of one unit together, and records digest and size', async () => {
@@ -74,14 +74,14 @@ describe('ensureGraph', () => {
 
   it('makes anew what is made by another recipe, and what is made from that', async () => {
     await ensureGraph(graph(kubernetes, pause, archive), ['images-node'], { signal: never });
-    const changed = unit({ lane: 'pause', outputs: ['pause'], recipe: 'other' });
+    const changed = unit({ group: 'pause', outputs: ['pause'], recipe: 'other' });
     await ensureGraph(graph(kubernetes, changed, archive), ['images-node'], { signal: never });
     expect(made.slice(3)).toEqual(['pause', 'images-node']);
   });
 
   it('stops the rest when one fails, keeps what was ready, and goes on from there', async () => {
     const broken = unit({
-      lane: 'pause',
+      group: 'pause',
       outputs: ['pause'],
       // It runs at the same time as the first, which must be ready by then.
       before: async () => {
@@ -90,7 +90,7 @@ describe('ensureGraph', () => {
       },
     });
     const slow = unit({
-      lane: 'go-etcd',
+      group: 'go-etcd',
       outputs: ['etcd'],
       // It may start before or after the failure of the other.
       before: (signal) =>
@@ -114,7 +114,7 @@ describe('ensureGraph', () => {
 
   it('ends as interrupted when the signal comes', async () => {
     const abort = new AbortController();
-    const slow = unit({ lane: 'pause', outputs: ['pause'], before: async () => abort.abort() });
+    const slow = unit({ group: 'pause', outputs: ['pause'], before: async () => abort.abort() });
     await expect(ensureGraph(graph(slow), ['pause'], { signal: abort.signal })).rejects.toMatchObject({ code: 'interrupted' });
   });
 
@@ -137,8 +137,8 @@ describe('startGraph', () => {
   it('gives what is ready while the rest is still made or failed', async () => {
     let open = (): void => undefined;
     const opened = new Promise<void>((resolve) => (open = resolve));
-    const held = unit({ lane: 'go-etcd', outputs: ['etcd'], before: () => opened });
-    const broken = unit({ lane: 'go-runc', outputs: ['runc'], before: () => Promise.reject(new Error('boom')) });
+    const held = unit({ group: 'go-etcd', outputs: ['etcd'], before: () => opened });
+    const broken = unit({ group: 'go-runc', outputs: ['runc'], before: () => Promise.reject(new Error('boom')) });
     const started = startGraph(graph(held, broken, pause), ['etcd', 'runc', 'pause'], { signal: never });
     expect(await started.get('pause')).toMatchObject({ name: 'pause' });
     await expect(started.get('runc')).rejects.toThrow('boom');

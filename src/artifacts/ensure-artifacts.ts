@@ -126,12 +126,12 @@ async function makeUnit(run: Run, { unit, wanted, inputs }: UnitRun): Promise<Re
   const { graph, signal, report } = run;
   const arrived = new Map(await Promise.all([...inputs].map(async ([name, artifact]) => [name, await artifact] as const)));
   const request = {
-    lock: unit.lane,
+    lock: unit.group,
     ids: wanted.map(graph.entryId),
     make: (making: EntriesMaking) => fillEntries(run, { unit, wanted, inputs: arrived, making }),
   };
   const onProgress = (line: string): void => wanted.forEach((name) => report(name, 'waiting', line));
-  await run.enqueue({ lane: unit.lane, priority: graph.units.indexOf(unit), run: () => ensureEntries(request, { signal, root: graph.root, onProgress }) });
+  await run.enqueue({ group: unit.group, priority: graph.units.indexOf(unit), run: () => ensureEntries(request, { signal, root: graph.root, onProgress }) });
   const made = await Promise.all(wanted.map(async (name) => [name, await readMade(graph, name)] as const));
   for (const name of wanted) report(name, 'ready');
   return new Map(made);

@@ -113,7 +113,7 @@ describe('buildUnits', () => {
   });
 
   it('has a package for every program of a Go module', () => {
-    const programs = units.filter(({ lane }) => lane.startsWith('go-')).flatMap((unit) => unit.outputs.map((name) => [name, unit.recipe(name)] as const));
+    const programs = units.filter(({ group }) => group.startsWith('go-')).flatMap((unit) => unit.outputs.map((name) => [name, unit.recipe(name)] as const));
     for (const [name, recipe] of programs)
       expect([name, isBinaryName(name), recipe]).toEqual([name, true, expect.objectContaining({ package: expect.stringContaining('/'), toolchain: known.goToolchain })]);
   });

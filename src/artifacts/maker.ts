@@ -67,9 +67,9 @@ export interface HeldArtifacts {
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
   const { current, first } = releasesFrom(maker, release);
-  const witness = maker === 'go' ? 'images-node' : 'images-policy';
+  const telling = maker === 'go' ? 'images-node' : 'images-policy';
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return current;
-  return held.artifacts.some(({ name, version }) => name === witness && version === artifactVersion(first, witness)) ? first : current;
+  return held.artifacts.some(({ name, version }) => name === telling && version === artifactVersion(first, telling)) ? first : current;
 }
 
 /** The release with the images that this source has today, and with those that it had in kubewright 0.1.0. */

@@ -30,7 +30,10 @@ it.each([
 
 it('does not take the compiler of a Mac for one that builds for Linux', async () => {
   pretendWorkstation('darwin', 'arm64');
-  await expect(requireTools(['gcc'], 'arm64', 'use --source upstream')).rejects.toMatchObject({ code: 'program-missing', hint: 'use --source upstream, or make a bundle on Linux' });
+  await expect(requireTools(['gcc'], 'arm64', 'use --source upstream')).rejects.toMatchObject({
+    code: 'program-missing',
+    hint: 'use --source upstream, or make a bundle on Linux',
+  });
 });
 
 it('asks for nothing when nothing is needed', async () => {

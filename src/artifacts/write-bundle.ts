@@ -51,9 +51,9 @@ export async function writeBundle(order: BundleOrder, { signal, onProgress }: Bu
 /** Removes an index with other content first. Until the folder is complete again, it is not a bundle. */
 async function beginIn(directory: string, wanted: BundleIndex, isCompressed: boolean): Promise<void> {
   const names = await namesIn(directory);
-  const strange = names.find((name) => ![FILES, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
-  if (strange !== undefined)
-    throw new AppError('local-file', `${directory} contains ${strange}, which is not part of a bundle; nothing was written`, { hint: 'name an empty or new directory' });
+  const unexpected = names.find((name) => ![FILES, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
+  if (unexpected !== undefined)
+    throw new AppError('local-file', `${directory} contains ${unexpected}, which is not part of a bundle; nothing was written`, { hint: 'name an empty or new directory' });
   const found = names.includes(INDEX_FILE) ? parseIndex(await readFile(join(directory, INDEX_FILE), 'utf8')) : undefined;
   const hasForm = found?.artifacts.every(({ gzip }) => (gzip !== undefined) === isCompressed) === true;
   if (hasForm && contentsText(found) === contentsText(wanted)) return;

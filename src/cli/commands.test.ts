@@ -41,10 +41,10 @@ describe('plan', () => {
 });
 
 it('says once what is skipped on several nodes for one reason', async () => {
-  const refused = ['w-1', 'w-2', 'w-3'].flatMap((lane) => [
-    { id: `${lane}/prepare`, lane, why: 'the machine could not be checked' },
-    { id: `${lane}/images`, lane, why: `needs ${lane}/prepare, which is skipped` },
-    { id: `${lane}/join`, lane, why: `needs ${lane}/prepare, which is skipped`, isImplied: true },
+  const refused = ['w-1', 'w-2', 'w-3'].flatMap((hostId) => [
+    { id: `${hostId}/prepare`, hostId, why: 'the machine could not be checked' },
+    { id: `${hostId}/images`, hostId, why: `needs ${hostId}/prepare, which is skipped` },
+    { id: `${hostId}/join`, hostId, why: `needs ${hostId}/prepare, which is skipped`, isImplied: true },
   ]);
   const { stderr } = await runOnBench(['plan'], { verbs: plannedWorld({ refused: [...refused, { id: 'cluster/ready', why: 'needs w-1/prepare, which is skipped' }] }).verbs });
   expect(stderr).toMatchInlineSnapshot(`

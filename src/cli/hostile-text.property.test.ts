@@ -5,7 +5,7 @@ import type { PlanStepJson } from '../contract/plan.ts';
 import { reportJson } from '../contract/report.ts';
 import { statusJson } from '../contract/status.ts';
 import { AppError } from '../errors/app-error.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { CliRun } from './testing/cli-bench.ts';
 import { runOnBench } from './testing/cli-bench.ts';
@@ -60,7 +60,7 @@ function verbsSaying(text: string, lines: string): Partial<Verbs> {
     lastRun: { startedAt: '2026-06-01T00:00:00.000Z', command: text, result: null, stepsRun: null, unfinished: [text], journal: text },
     locks: [{ node: text, owner: text, runId: text, since: text, expires: text }],
   });
-  const ofStep = { step: text, title: text, node: laneId(text) };
+  const ofStep = { step: text, title: text, node: toHostId(text) };
   const events: readonly RunEvent[] = [
     { seq: 1, time: '2026-06-01T00:00:00.000Z', type: 'step.waiting', ...ofStep, why: text },
     { seq: 2, time: '2026-06-01T00:00:00.000Z', type: 'step.failed', ...ofStep, code: text, message: text, hint: text, details: [lines] },

@@ -62,13 +62,13 @@ describe('events', () => {
     const events: RunEvent[] = [];
     const steps = [
       fakeStep('a', { gates: [{ opensAtMs: 300, deadlineMs: 1000 }] }),
-      fakeStep('b', { lane: 'n-2', actions: [{ role: 'goal', action: { takesMs: 1, fails: true, says: () => ['bad'] } }] }),
+      fakeStep('b', { hostId: 'n-2', actions: [{ role: 'goal', action: { takesMs: 1, fails: true, says: () => ['bad'] } }] }),
       fakeStep('c', { needs: [{ step: 'b', when: 'succeeded' }] }),
     ];
     const options = {
       signal: new AbortController().signal,
       emit: (event: RunEvent) => void events.push(event),
-      limits: { lanes: 2 },
+      limits: { parallel: 2 },
       gateEveryMs: 250,
       deadlineMs: () => 1000,
       slotsOf: () => [],

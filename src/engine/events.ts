@@ -1,5 +1,5 @@
 import type { FoundCause } from '../errors/app-error.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { Clock } from './clock.ts';
 
 export type RunOutcome = 'succeeded' | 'failed' | 'refused' | 'cancelled';
@@ -7,8 +7,8 @@ export type RunOutcome = 'succeeded' | 'failed' | 'refused' | 'cancelled';
 interface OfStep {
   readonly step: string;
   readonly title: string;
-  /** Absent if no lane was chosen yet. */
-  readonly node?: LaneId;
+  /** Absent if no host was chosen yet. */
+  readonly node?: HostId;
 }
 
 /** An event without its number and time. */

@@ -1,5 +1,5 @@
 import type { AppError } from '../errors/app-error.ts';
-import type { LaneId, Slot, SlotId, Step } from '../plan/plan.ts';
+import type { HostId, Slot, SlotId, Step } from '../plan/plan.ts';
 
 /** Values of the slots that steps have provided so far. Throws a plain error for other slots. */
 export interface Outputs {
@@ -41,20 +41,20 @@ export interface Explainer {
   /** Maximum duration of a look. */
   readonly mostMs: number;
   /** Returns an error with the cause, or undefined if there is nothing to look at. If the look fails, the first error stays. */
-  readonly look: (lane: LaneId, error: AppError, signal: AbortSignal) => Promise<AppError> | undefined;
+  readonly look: (hostId: HostId, error: AppError, signal: AbortSignal) => Promise<AppError> | undefined;
 }
 
 /** Connects the engine to the world: real hosts, or simulated ones. */
 export interface Ports<A, G> {
-  /** Picks a healthy lane of the pool, if possible one that is not `busy`. If the lane is busy, the engine asks again when it is free. */
-  readonly pick: (pool: string, signal: AbortSignal, busy: ReadonlySet<LaneId>, onWaiting: (why: string, mostMs: number) => void) => Promise<LaneId>;
-  /** Whether a lane belongs to a pool. A waiting step chooses again when one of these lanes becomes free. */
-  readonly isInPool?: (pool: string, lane: LaneId) => boolean;
+  /** Picks a healthy host of the pool, if possible one that is not `busy`. If the host is busy, the engine asks again when it is free. */
+  readonly pick: (pool: string, signal: AbortSignal, busy: ReadonlySet<HostId>, onWaiting: (why: string, mostMs: number) => void) => Promise<HostId>;
+  /** Whether a host belongs to a pool. A waiting step chooses again when one of these hosts becomes free. */
+  readonly isInPool?: (pool: string, hostId: HostId) => boolean;
   /** Ends when all actions have ended. Throws an `AppError` if one fails. If the signal aborts, it stops following, and the script continues on the host. */
-  readonly run: (lane: LaneId, step: Step<A, G>, context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal }) => AsyncIterable<ActionEvent>;
+  readonly run: (hostId: HostId, step: Step<A, G>, context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal }) => AsyncIterable<ActionEvent>;
   /** Checks a gate once on fresh facts, with a timeout of its own. The engine repeats this until the gate's deadline. */
   readonly judge: (gate: G, signal: AbortSignal) => Promise<GateVerdict>;
   readonly explain?: Explainer;
-  /** Locks the lanes of the plan. The port adds the lanes of pools. Throws `locked` if another run holds one. */
-  readonly lock: (lanes: readonly LaneId[], signal: AbortSignal) => Promise<Lock>;
+  /** Locks the hosts of the plan. The port adds the hosts of pools. Throws `locked` if another run holds one. */
+  readonly lock: (hostIds: readonly HostId[], signal: AbortSignal) => Promise<Lock>;
 }

@@ -14,7 +14,7 @@ const pools = { pool: ['n-0', 'n-1'] };
 
 interface Drawn {
   readonly steps: readonly FakeStep[];
-  readonly lanes: number;
+  readonly parallel: number;
   readonly abortAtMs: number | undefined;
   readonly hardAfterMs: number | undefined;
 }
@@ -26,7 +26,7 @@ interface Outcome extends Drawn {
 }
 
 const stepShape = fc.record({
-  lane: fc.integer({ min: -1, max: 3 }),
+  hostId: fc.integer({ min: -1, max: 3 }),
   needs: fc.array(fc.record({ back: fc.nat(7), when: fc.constantFrom<Need['when'][]>('succeeded', 'succeeded', 'finished') }), { maxLength: 3 }),
   takesDown: fc.subarray(['etcd', 'api'], { maxLength: 1 }),
   takesMs: fc.integer({ min: 0, max: 500 }),
@@ -42,13 +42,13 @@ const drawn: fc.Arbitrary<Drawn> = fc.record({
     .map((shapes) =>
       shapes.map((shape, index): FakeStep => {
         const needs = shape.needs.flatMap(({ back, when }): Need[] => (index - 1 - back >= 0 ? [{ step: `s-${index - 1 - back}`, when: when }] : []));
-        const on: FakeStep['on'] = shape.lane < 0 ? { anyOf: 'pool' } : fakeStep('', { lane: `n-${shape.lane}` }).on;
+        const on: FakeStep['on'] = shape.hostId < 0 ? { anyOf: 'pool' } : fakeStep('', { hostId: `n-${shape.hostId}` }).on;
         const actions: FakeStep['actions'] = shape.isProof ? [] : [{ role: 'goal', action: { takesMs: shape.takesMs, fails: shape.fails } }];
         return fakeStep(`s-${index}`, { on, needs, actions, takesDown: shape.takesDown, gates: shape.gate === null ? [] : [shape.gate] });
       }),
     )
     .chain((steps) => fc.shuffledSubarray(steps, { minLength: steps.length })),
-  lanes: fc.integer({ min: 1, max: 5 }),
+  parallel: fc.integer({ min: 1, max: 5 }),
   abortAtMs: fc.option(fc.nat(1500), { nil: undefined }),
   hardAfterMs: fc.option(fc.nat(400), { nil: undefined }),
 });
@@ -66,7 +66,7 @@ async function run(trial: Drawn, moves = nextMoves): Promise<Outcome> {
     signal: soft.signal,
     hardSignal: hard.signal,
     emit: (event: RunEvent) => void events.push(event),
-    limits: { lanes: trial.lanes },
+    limits: { parallel: trial.parallel },
     gateEveryMs: 100,
     deadlineMs: (gate: { deadlineMs: number }) => gate.deadlineMs,
     slotsOf: () => [],
@@ -94,13 +94,13 @@ function needsHold(outcome: Outcome): boolean {
   });
 }
 
-function onePerLane({ world, lanes }: Outcome): boolean {
+function onePerHost({ world, parallel }: Outcome): boolean {
   const open = new Set<string>();
-  return world.seen.every(({ what, lane }) => {
-    if (what !== 'began') return open.delete(lane);
-    if (open.has(lane)) return false;
-    open.add(lane);
-    return open.size <= lanes;
+  return world.seen.every(({ what, hostId }) => {
+    if (what !== 'began') return open.delete(hostId);
+    if (open.has(hostId)) return false;
+    open.add(hostId);
+    return open.size <= parallel;
   });
 }
 
@@ -148,7 +148,7 @@ function stopsOnAbort({ world, steps, abortAtMs }: Outcome): boolean {
 
 const properties: readonly (readonly [string, (outcome: Outcome) => boolean])[] = [
   ['no step begins before its needs hold', needsHold],
-  ['one step at a time per lane, and no more than allowed', onePerLane],
+  ['one step at a time per host, and no more than allowed', onePerHost],
   ['no two steps take down the same thing at the same time', oneDownAtATime],
   ['each step begins at most once', atMostOnce],
   ['cleaners run, whatever became of the others', cleanersRun],
@@ -174,9 +174,9 @@ const succeededAll = (board: AnyBoard): AnyBoard => ({
 /** The real scheduler with one mistake each. */
 const mutants: readonly (readonly [string, (board: AnyBoard) => Moves<FakeStep>, (outcome: Outcome) => boolean])[] = [
   ['ignores needs', (board) => ({ ...nextMoves(board), ...(nextMoves(board).skip.length === 0 && { start: nextMoves(succeededAll(board)).start }) }), needsHold],
-  ['runs two per lane', (board) => nextMoves({ ...board, busy: new Set() }), onePerLane],
+  ['runs two per host', (board) => nextMoves({ ...board, busy: new Set() }), onePerHost],
   ['forgets what is down', (board) => nextMoves({ ...board, down: new Set() }), oneDownAtATime],
-  ['forgets the limit', (board) => nextMoves({ ...board, room: Infinity }), onePerLane],
+  ['forgets the limit', (board) => nextMoves({ ...board, room: Infinity }), onePerHost],
   [
     'forgets cleaners',
     (board) => ({

@@ -19,7 +19,7 @@ const secret = 'abcdef.0123456789abcdef';
 
 interface Trial {
   readonly steps: readonly FakeStep[];
-  readonly lanes?: number;
+  readonly parallel?: number;
   readonly pools?: Readonly<Record<string, readonly string[]>>;
   readonly abortAtMs?: number;
   readonly hardAtMs?: number;
@@ -50,7 +50,7 @@ async function tryRun(trial: Trial): Promise<Outcome> {
     signal: soft.signal,
     hardSignal: hard.signal,
     emit: (event: RunEvent) => void events.push(event),
-    limits: { lanes: trial.lanes ?? 10 },
+    limits: { parallel: trial.parallel ?? 10 },
     gateEveryMs: 250,
     deadlineMs,
     slotsOf: () => trial.slots ?? [],
@@ -63,12 +63,12 @@ async function tryRun(trial: Trial): Promise<Outcome> {
   return { world, events, result };
 }
 
-const spans = ({ world }: Outcome): string[] => world.seen.map(({ what, step, lane, atMs }) => `${atMs} ${what} ${step} on ${lane}`);
+const spans = ({ world }: Outcome): string[] => world.seen.map(({ what, step, hostId, atMs }) => `${atMs} ${what} ${step} on ${hostId}`);
 const types = ({ events }: Outcome, step: string): string[] => events.flatMap((event) => ('step' in event && event.step === step ? [event.type] : []));
 
-describe('order and lanes', () => {
-  it('starts what can start at once, one step per lane', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('a'), fakeStep('b'), fakeStep('c', { lane: 'n-2', needs: after('a') }), fakeStep('d', { lane: 'n-3' })] });
+describe('order and hosts', () => {
+  it('starts what can start at once, one step per host', async () => {
+    const outcome = await tryRun({ steps: [fakeStep('a'), fakeStep('b'), fakeStep('c', { hostId: 'n-2', needs: after('a') }), fakeStep('d', { hostId: 'n-3' })] });
     expect(spans(outcome)).toMatchInlineSnapshot(`
       [
         "0 began a on n-1",
@@ -86,25 +86,25 @@ describe('order and lanes', () => {
     expect(outcome.world.released).toBe(1);
   });
 
-  it('runs no more steps at a time than there are lanes allowed', async () => {
-    const outcome = await tryRun({ lanes: 1, steps: [fakeStep('a'), fakeStep('b', { lane: 'n-2' })] });
+  it('runs no more steps at a time than there are hosts allowed', async () => {
+    const outcome = await tryRun({ parallel: 1, steps: [fakeStep('a'), fakeStep('b', { hostId: 'n-2' })] });
     expect(outcome.result.durationMs).toBe(2000);
   });
 
-  it('spreads steps of a pool over its lanes, and waits where all are busy', async () => {
+  it('spreads steps of a pool over its hosts, and waits where all are busy', async () => {
     const on = { anyOf: 'control-plane' };
     const outcome = await tryRun({ pools: { 'control-plane': ['n-1', 'n-2'] }, steps: [fakeStep('own'), fakeStep('a', { on }), fakeStep('b', { on })] });
     expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 3 });
-    expect(outcome.world.seen.filter(({ what }) => what === 'began').map(({ step, lane }) => `${step} on ${lane}`)).toEqual(['own on n-1', 'a on n-2', 'b on n-1']);
+    expect(outcome.world.seen.filter(({ what }) => what === 'began').map(({ step, hostId }) => `${step} on ${hostId}`)).toEqual(['own on n-1', 'a on n-2', 'b on n-1']);
   });
 
-  it('gives a waiting step the lane of its pool that is free first', async () => {
-    const lasting = (lane: string, takesMs: number) => fakeStep(lane, { lane, actions: [{ role: 'goal', action: { takesMs } }] });
+  it('gives a waiting step the host of its pool that is free first', async () => {
+    const lasting = (hostId: string, takesMs: number) => fakeStep(hostId, { hostId, actions: [{ role: 'goal', action: { takesMs } }] });
     const outcome = await tryRun({ pools: { pool: ['n-1', 'n-2'] }, steps: [lasting('n-1', 9000), lasting('n-2', 100), fakeStep('a', { on: { anyOf: 'pool' } })] });
-    expect(outcome.world.seen.find(({ step }) => step === 'a')?.lane).toBe('n-2');
+    expect(outcome.world.seen.find(({ step }) => step === 'a')?.hostId).toBe('n-2');
   });
 
-  it('fails a step of a pool in which no lane can serve', async () => {
+  it('fails a step of a pool in which no host can serve', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { on: { anyOf: 'control-plane' } })] });
     expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 0, failed: [{ step: 'a', error: { code: 'cluster-unreachable' } }] });
   });
@@ -121,18 +121,18 @@ describe('order and lanes', () => {
 
 describe('failures', () => {
   const chain = [
-    fakeStep('make', { lane: 'n-1' }),
-    fakeStep('join', { lane: 'n-2', needs: after('make'), actions: failing }),
-    fakeStep('prove', { lane: 'n-2', needs: after('join') }),
-    fakeStep('revoke', { lane: 'n-1', needs: [...after('make'), ...finishing('prove')] }),
+    fakeStep('make', { hostId: 'n-1' }),
+    fakeStep('join', { hostId: 'n-2', needs: after('make'), actions: failing }),
+    fakeStep('prove', { hostId: 'n-2', needs: after('join') }),
+    fakeStep('revoke', { hostId: 'n-1', needs: [...after('make'), ...finishing('prove')] }),
   ];
 
   it('skips dependants with the step at the root of it, runs cleaners and all others', async () => {
-    const outcome = await tryRun({ steps: [...chain, fakeStep('other', { lane: 'n-3' })] });
+    const outcome = await tryRun({ steps: [...chain, fakeStep('other', { hostId: 'n-3' })] });
     expect(outcome.result).toMatchObject({
       result: 'failed',
       stepsRun: 4,
-      failed: [{ step: 'join', lane: 'n-2', error: { code: 'step-failed' } }],
+      failed: [{ step: 'join', hostId: 'n-2', error: { code: 'step-failed' } }],
       skipped: [{ step: 'prove', because: 'join failed', failed: 'join' }],
     });
     expect(types(outcome, 'revoke')).toContain('step.finished');
@@ -198,8 +198,8 @@ describe('gates', () => {
 describe('stopping', () => {
   const steps = [
     fakeStep('make'),
-    fakeStep('join', { lane: 'n-2', needs: after('make') }),
-    fakeStep('next', { lane: 'n-2', needs: after('join') }),
+    fakeStep('join', { hostId: 'n-2', needs: after('make') }),
+    fakeStep('next', { hostId: 'n-2', needs: after('join') }),
     fakeStep('revoke', { needs: [...after('make'), ...finishing('join', 'next')] }),
   ];
 
@@ -283,11 +283,11 @@ it('ends with what emit threw, once what runs has ended', async () => {
   const emit = (event: RunEvent): void => {
     if (event.type === 'step.finished') throw new Error('disk full');
   };
-  const options = { signal: new AbortController().signal, emit, limits: { lanes: 2 }, gateEveryMs: 250, deadlineMs: () => 0, slotsOf: () => [], clock };
+  const options = { signal: new AbortController().signal, emit, limits: { parallel: 2 }, gateEveryMs: 250, deadlineMs: () => 0, slotsOf: () => [], clock };
   const plan = {
     desired: '',
     basis: [],
-    steps: [fakeStep('a'), fakeStep('b', { lane: 'n-2', actions: doing({ takesMs: 3000 }) }), fakeStep('c', { needs: after('a') })],
+    steps: [fakeStep('a'), fakeStep('b', { hostId: 'n-2', actions: doing({ takesMs: 3000 }) }), fakeStep('c', { needs: after('a') })],
     texts: {},
   };
   await expect(clock.drive(runPlan(plan, world.ports(), options))).rejects.toThrow('disk full');

@@ -20,7 +20,7 @@ export interface RunOptions<A, G> {
   /** Called synchronously with every event, in order. If it throws, the run ends. */
   readonly emit: (event: RunEvent) => void;
   /** Maximum number of parallel steps. */
-  readonly limits: { readonly lanes: number };
+  readonly limits: { readonly parallel: number };
   readonly gateEveryMs: number;
   readonly deadlineMs: (gate: G) => number;
   /** Slots that an action refers to. A slot is redacted unless the plan marks it as public. */
@@ -44,8 +44,8 @@ export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G
   const redactor = new Redactor();
   const emit = stampEvents(options.emit, clock, (text) => redactor.redact(text));
   if (plan.steps.length === 0) return reportEmpty(emit);
-  const lanes = [...new Set(plan.steps.flatMap((step) => ('lane' in step.on ? [step.on.lane] : [])))];
-  const lock = await ports.lock(lanes, options.signal);
+  const hostIds = [...new Set(plan.steps.flatMap((step) => ('hostId' in step.on ? [step.on.hostId] : [])))];
+  const lock = await ports.lock(hostIds, options.signal);
   const outputs = new SlotStore();
   const isSecret = secretSlots(plan, options.slotsOf);
   for (const [slot, bytes] of options.given ?? []) {
@@ -55,7 +55,7 @@ export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G
   try {
     const stop: StopSignals = { signal: options.signal, hardSignal: options.hardSignal ?? new AbortController().signal, lost: lock.lost };
     const shared = { ports, fence: lock.fence, stop, outputs, redactor, emit, clock, gateEveryMs: options.gateEveryMs, deadlineMs: options.deadlineMs };
-    const run = new Run(plan.steps, { ...shared, isSecret, lanes: options.limits.lanes, moves });
+    const run = new Run(plan.steps, { ...shared, isSecret, parallel: options.limits.parallel, moves });
     return await run.toEnd();
   } finally {
     if (options.hardSignal?.aborted) outputs.forget();

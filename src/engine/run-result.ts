@@ -1,11 +1,11 @@
 import type { AppError } from '../errors/app-error.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { RunOutcome } from './events.ts';
 
 export interface FailedStep {
   readonly step: string;
-  /** Absent if no lane could be picked. */
-  readonly lane?: LaneId;
+  /** Absent if no host could be picked. */
+  readonly hostId?: HostId;
   readonly error: AppError;
 }
 

@@ -1,5 +1,5 @@
 import { AppError } from '../errors/app-error.ts';
-import type { LaneId, Slot, Step } from '../plan/plan.ts';
+import type { HostId, Slot, Step } from '../plan/plan.ts';
 import { abortable } from './abortable.ts';
 import type { Clock } from './clock.ts';
 import type { EventBody } from './events.ts';
@@ -29,43 +29,43 @@ export interface StepContext<A, G> {
   readonly onStarted: () => void;
 }
 
-/** Checks the step's gates, runs its actions on the lane, and stores the slots that they provide. Emits all events of the step except its end. */
-export async function runStep<A, G>(step: Step<A, G>, lane: LaneId, context: StepContext<A, G>): Promise<StepEnd> {
+/** Checks the step's gates, runs its actions on the host, and stores the slots that they provide. Emits all events of the step except its end. */
+export async function runStep<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<StepEnd> {
   const { stop } = context;
   try {
     // A proof starts before its gates, because they are its work. Any other step starts after them.
     const isProof = step.actions.length === 0;
-    if (isProof) tellStarted(step, lane, context);
-    if ((await openGates(step, lane, context)) === 'stopped') return { end: 'stopped' };
+    if (isProof) tellStarted(step, hostId, context);
+    if ((await openGates(step, hostId, context)) === 'stopped') return { end: 'stopped' };
     if (isProof) return { end: 'succeeded' };
-    tellStarted(step, lane, context);
-    await followActions(step, lane, context);
+    tellStarted(step, hostId, context);
+    await followActions(step, hostId, context);
     const missing = step.provides.find((slot) => !context.outputs.has(slot));
     if (missing !== undefined) throw new AppError('internal', `step ${step.id} ended without a value for ${missing}`);
     return { end: 'succeeded' };
   } catch (error) {
     const failure = asAppError(error);
     if (stop.hardSignal.aborted && failure.code === 'interrupted') return { end: 'left', error: failure };
-    return { end: 'failed', error: await explainFailure(step, lane, failure, context) };
+    return { end: 'failed', error: await explainFailure(step, hostId, failure, context) };
   }
 }
 
 /** Looks for the cause of a failure. Stops looking if the run is stopped, so that the user does not have to wait. */
-async function explainFailure<A, G>(step: Step<A, G>, lane: LaneId, error: AppError, { ports, stop, emit }: StepContext<A, G>): Promise<AppError> {
+async function explainFailure<A, G>(step: Step<A, G>, hostId: HostId, error: AppError, { ports, stop, emit }: StepContext<A, G>): Promise<AppError> {
   const signal = AbortSignal.any([stop.signal, stop.hardSignal, stop.lost]);
-  const look = signal.aborted ? undefined : ports.explain?.look(lane, error, signal);
+  const look = signal.aborted ? undefined : ports.explain?.look(hostId, error, signal);
   if (look === undefined) return error;
-  emit({ type: 'step.waiting', step: step.id, title: step.title, node: lane, why: 'it failed, looking for the cause', mostMs: ports.explain?.mostMs ?? 0 });
+  emit({ type: 'step.waiting', step: step.id, title: step.title, node: hostId, why: 'it failed, looking for the cause', mostMs: ports.explain?.mostMs ?? 0 });
   return abortable(look, signal, () => error).catch(() => error);
 }
 
-function tellStarted<A, G>(step: Step<A, G>, lane: LaneId, { onStarted, emit }: StepContext<A, G>): void {
+function tellStarted<A, G>(step: Step<A, G>, hostId: HostId, { onStarted, emit }: StepContext<A, G>): void {
   onStarted();
-  emit({ type: 'step.started', step: step.id, title: step.title, node: lane });
+  emit({ type: 'step.started', step: step.id, title: step.title, node: hostId });
 }
 
-function openGates<A, G>(step: Step<A, G>, lane: LaneId, context: StepContext<A, G>): Promise<'open' | 'stopped'> {
-  const of = { step: step.id, title: step.title, node: lane };
+function openGates<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<'open' | 'stopped'> {
+  const of = { step: step.id, title: step.title, node: hostId };
   return awaitGates(step.gates, {
     judge: context.ports.judge,
     deadlineMs: context.deadlineMs,
@@ -77,15 +77,15 @@ function openGates<A, G>(step: Step<A, G>, lane: LaneId, context: StepContext<A,
   });
 }
 
-async function followActions<A, G>(step: Step<A, G>, lane: LaneId, context: StepContext<A, G>): Promise<void> {
+async function followActions<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<void> {
   const { ports, outputs, fence, stop } = context;
-  const events = ports.run(lane, step, { outputs, fence, signal: stop.hardSignal })[Symbol.asyncIterator]();
-  const left = (): AppError => new AppError('interrupted', `stopped following ${step.id}, which finishes on ${lane} by itself`, { retry: 'safe' });
+  const events = ports.run(hostId, step, { outputs, fence, signal: stop.hardSignal })[Symbol.asyncIterator]();
+  const left = (): AppError => new AppError('interrupted', `stopped following ${step.id}, which finishes on ${hostId} by itself`, { retry: 'safe' });
   try {
     for (;;) {
       const next = await abortable(events.next(), stop.hardSignal, left);
       if (next.done) return;
-      acceptEvent(step, lane, next.value, context);
+      acceptEvent(step, hostId, next.value, context);
     }
   } catch (error) {
     // Not awaited, because a port that hangs would keep the run from ending. Later errors of the port do not matter.
@@ -94,8 +94,8 @@ async function followActions<A, G>(step: Step<A, G>, lane: LaneId, context: Step
   }
 }
 
-function acceptEvent<A, G>(step: Step<A, G>, lane: LaneId, event: ActionEvent, context: StepContext<A, G>): void {
-  const of = { step: step.id, title: step.title, node: lane };
+function acceptEvent<A, G>(step: Step<A, G>, hostId: HostId, event: ActionEvent, context: StepContext<A, G>): void {
+  const of = { step: step.id, title: step.title, node: hostId };
   switch (event.type) {
     case 'slot.provided':
       if (!step.provides.includes(event.slot)) throw new AppError('internal', `step ${step.id} returned ${event.slot}, which is not one of its slots`);

@@ -1,5 +1,5 @@
 import { AppError } from '../errors/app-error.ts';
-import type { LaneId, Step } from '../plan/plan.ts';
+import type { HostId, Step } from '../plan/plan.ts';
 import { abortable } from './abortable.ts';
 import type { EventBody } from './events.ts';
 import type { RunResult } from './run-result.ts';
@@ -11,7 +11,7 @@ import { Scoreboard } from './scoreboard.ts';
 import { mayNotStart, stageOf, stopReason } from './stop.ts';
 
 export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted'> {
-  readonly lanes: number;
+  readonly parallel: number;
   readonly moves: typeof nextMoves;
 }
 
@@ -19,10 +19,10 @@ export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted'> {
 export class Run<A, G> {
   readonly #context: RunContext<A, G>;
   readonly #board: Scoreboard<Step<A, G>>;
-  readonly #busy = new Set<LaneId>();
+  readonly #busy = new Set<HostId>();
   /** A step holds what it takes down from before its gates, so that they judge what the previous step has left. */
   readonly #down = new Set<string>();
-  readonly #awaited = new Map<string, readonly LaneId[]>();
+  readonly #awaited = new Map<string, readonly HostId[]>();
   #running = 0;
   /** The error that `emit` threw. No more steps start, and the run ends with it. */
   #defect: { readonly error: unknown } | undefined;
@@ -59,10 +59,10 @@ export class Run<A, G> {
   }
 
   #advance(): void {
-    const { lanes, moves, stop } = this.#context;
+    const { parallel, moves, stop } = this.#context;
     const { steps, pending, due, states, causes } = this.#board;
     while (this.#defect === undefined) {
-      const room = lanes - this.#running;
+      const room = parallel - this.#running;
       const stage = stageOf(stop);
       const open = stage === 'running' ? due : pending;
       const { skip, start } = moves({ steps, open, states, causes, busy: this.#busy, down: this.#down, awaited: this.#awaited, room, stage });
@@ -76,11 +76,11 @@ export class Run<A, G> {
     this.#board.move(step, 'running');
     this.#awaited.delete(step.id);
     this.#running += 1;
-    const lane = 'lane' in step.on ? step.on.lane : undefined;
-    if (lane !== undefined) this.#busy.add(lane);
+    const hostId = 'hostId' in step.on ? step.on.hostId : undefined;
+    if (hostId !== undefined) this.#busy.add(hostId);
     const { takesDown = [] } = step;
     for (const what of takesDown) this.#down.add(what);
-    void this.#runOn(step, lane)
+    void this.#runOn(step, hostId)
       .catch((error: unknown) => this.#note(error))
       .finally(() => {
         for (const what of takesDown) this.#down.delete(what);
@@ -89,49 +89,49 @@ export class Run<A, G> {
       });
   }
 
-  async #runOn(step: Step<A, G>, given: LaneId | undefined): Promise<void> {
-    const lane = given ?? (await this.#pickLane(step));
-    if (lane === undefined) return;
+  async #runOn(step: Step<A, G>, given: HostId | undefined): Promise<void> {
+    const hostId = given ?? (await this.#pickHost(step));
+    if (hostId === undefined) return;
     const { clock } = this.#context;
     let beganMs = clock.now();
     const onStarted = (): void => {
       beganMs = clock.now();
       this.#board.began();
     };
-    const end = await runStep(step, lane, { ...this.#context, onStarted });
-    this.#busy.delete(lane);
-    this.#settle(step, lane, { ...end, durationMs: clock.now() - beganMs });
+    const end = await runStep(step, hostId, { ...this.#context, onStarted });
+    this.#busy.delete(hostId);
+    this.#settle(step, hostId, { ...end, durationMs: clock.now() - beganMs });
   }
 
-  #settle(step: Step<A, G>, lane: LaneId, ended: StepEnd & { readonly durationMs: number }): void {
+  #settle(step: Step<A, G>, hostId: HostId, ended: StepEnd & { readonly durationMs: number }): void {
     switch (ended.end) {
       case 'succeeded':
-        return this.#board.succeed(step, lane, ended.durationMs);
+        return this.#board.succeed(step, hostId, ended.durationMs);
       case 'stopped':
         return this.#board.skip(step, { stopped: true });
       case 'left':
-        return this.#board.leave(step, lane, ended.error);
+        return this.#board.leave(step, hostId, ended.error);
       case 'failed':
-        return this.#board.fail(step, lane, ended.error);
+        return this.#board.fail(step, hostId, ended.error);
     }
   }
 
-  /** Returns the lane and marks it as busy. Returns undefined if the step has failed, was stopped, or must wait for the chosen lane. */
-  async #pickLane(step: Step<A, G>): Promise<LaneId | undefined> {
+  /** Returns the host and marks it as busy. Returns undefined if the step has failed, was stopped, or must wait for the chosen host. */
+  async #pickHost(step: Step<A, G>): Promise<HostId | undefined> {
     if (!('anyOf' in step.on)) return undefined;
     const { ports, stop, emit } = this.#context;
     const onWaiting = (why: string, mostMs: number): void => emit({ type: 'step.waiting', step: step.id, title: step.title, why, mostMs });
     const signal = mayNotStart(stop, isCleaner(step));
     const pool = step.on.anyOf;
     // Listed before the choice, because one of them may become free during it.
-    const taken = [...this.#busy].filter((lane) => ports.isInPool?.(pool, lane) === true);
+    const taken = [...this.#busy].filter((hostId) => ports.isInPool?.(pool, hostId) === true);
     try {
-      const lane = await abortable(ports.pick(pool, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
-      if (!this.#busy.has(lane)) {
-        this.#busy.add(lane);
-        return lane;
+      const hostId = await abortable(ports.pick(pool, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
+      if (!this.#busy.has(hostId)) {
+        this.#busy.add(hostId);
+        return hostId;
       }
-      this.#awaited.set(step.id, [lane, ...taken]);
+      this.#awaited.set(step.id, [hostId, ...taken]);
       this.#board.move(step, 'pending');
     } catch (error) {
       if (signal.aborted) this.#board.skip(step, { stopped: true });

@@ -1,4 +1,4 @@
-import type { LaneId, Step } from '../plan/plan.ts';
+import type { HostId, Step } from '../plan/plan.ts';
 import type { Stage } from './stop.ts';
 
 export type StepState = 'pending' | 'running' | 'succeeded' | 'failed' | 'skipped';
@@ -10,16 +10,16 @@ export type SkipCause = { readonly failed: string } | { readonly stopped: true }
 /** The state of a run, with everything that decides the next moves. */
 export interface Board<S extends AnyStep> {
   readonly steps: ReadonlyMap<string, S>;
-  /** Ids of `pending` steps to check. Steps that cannot be decided yet may be missing. If lanes or room are short, earlier ids come first. */
+  /** Ids of `pending` steps to check. Steps that cannot be decided yet may be missing. If hosts or room are short, earlier ids come first. */
   readonly open: ReadonlySet<string>;
   readonly states: ReadonlyMap<string, StepState>;
   /** Why steps were skipped. */
   readonly causes: ReadonlyMap<string, SkipCause>;
-  readonly busy: ReadonlySet<LaneId>;
+  readonly busy: ReadonlySet<HostId>;
   /** What the running steps take down. */
   readonly down: ReadonlySet<string>;
-  /** Steps of a pool that wait for busy lanes. They choose again when one of these is free. */
-  readonly awaited: ReadonlyMap<string, readonly LaneId[]>;
+  /** Steps of a pool that wait for busy hosts. They choose again when one of these is free. */
+  readonly awaited: ReadonlyMap<string, readonly HostId[]>;
   /** How many more steps may run at the same time. */
   readonly room: number;
   readonly stage: Stage;
@@ -57,15 +57,15 @@ function chooseStarts<S extends AnyStep>(board: Board<S>): readonly S[] {
     const { takesDown = [] } = step;
     if (takesDown.some((what) => down.has(what))) continue;
     for (const what of takesDown) down.add(what);
-    if ('lane' in step.on) busy.add(step.on.lane);
+    if ('hostId' in step.on) busy.add(step.on.hostId);
     start.push(step);
   }
   return start;
 }
 
-function isFree(step: AnyStep, busy: ReadonlySet<LaneId>, awaited: Board<AnyStep>['awaited']): boolean {
-  if ('lane' in step.on) return !busy.has(step.on.lane);
-  return awaited.get(step.id)?.some((lane) => !busy.has(lane)) ?? true;
+function isFree(step: AnyStep, busy: ReadonlySet<HostId>, awaited: Board<AnyStep>['awaited']): boolean {
+  if ('hostId' in step.on) return !busy.has(step.on.hostId);
+  return awaited.get(step.id)?.some((hostId) => !busy.has(hostId)) ?? true;
 }
 
 function isSettled(board: Board<AnyStep>, id: string): boolean {

@@ -1,5 +1,5 @@
 import { AppError } from '../errors/app-error.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { EventBody, RunOutcome } from './events.ts';
 import type { FailedStep, RunResult, SkippedStep } from './run-result.ts';
 import type { AnyStep, SkipCause, StepState } from './scheduler.ts';
@@ -60,14 +60,14 @@ export class Scoreboard<S extends AnyStep> {
     this.#began += 1;
   }
 
-  succeed(step: S, lane: LaneId, durationMs: number): void {
+  succeed(step: S, hostId: HostId, durationMs: number): void {
     this.#settle(step, 'succeeded');
-    this.#context.emit({ type: 'step.finished', step: step.id, title: step.title, node: lane, durationMs });
+    this.#context.emit({ type: 'step.finished', step: step.id, title: step.title, node: hostId, durationMs });
   }
 
-  fail(step: S, lane: LaneId | undefined, cause: AppError): void {
+  fail(step: S, hostId: HostId | undefined, cause: AppError): void {
     const error = redactError(cause, this.#context.redact);
-    const at = lane === undefined ? {} : { lane };
+    const at = hostId === undefined ? {} : { hostId };
     this.#settle(step, 'failed');
     this.#failed.push({ step: step.id, ...at, error });
     const { code, message, hint, details, found } = error;
@@ -75,7 +75,7 @@ export class Scoreboard<S extends AnyStep> {
       type: 'step.failed',
       step: step.id,
       title: step.title,
-      ...(lane !== undefined && { node: lane }),
+      ...(hostId !== undefined && { node: hostId }),
       code,
       message,
       hint,
@@ -85,9 +85,9 @@ export class Scoreboard<S extends AnyStep> {
   }
 
   /** The step's script continues on the host without the run. */
-  leave(step: S, lane: LaneId, error: AppError): void {
+  leave(step: S, hostId: HostId, error: AppError): void {
     this.#cutShort = true;
-    this.fail(step, lane, error);
+    this.fail(step, hostId, error);
   }
 
   skip(step: S, cause: SkipCause): void {
@@ -97,7 +97,7 @@ export class Scoreboard<S extends AnyStep> {
     this.causes.set(step.id, cause);
     const why = isStopped ? { because: stopReason(this.#context.stop) } : { because: `${cause.failed} failed`, failed: cause.failed };
     this.#skipped.push({ step: step.id, ...why });
-    this.#context.emit({ type: 'step.skipped', step: step.id, title: step.title, ...('lane' in step.on && { node: step.on.lane }), ...why });
+    this.#context.emit({ type: 'step.skipped', step: step.id, title: step.title, ...('hostId' in step.on && { node: step.on.hostId }), ...why });
   }
 
   report(durationMs: number): RunResult {

@@ -1,5 +1,5 @@
 import { known, unknown } from '../plan/fact.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { HostFacts } from './host-facts.ts';
 import type { ProbeRequest } from './probe-request.ts';
 import { mergeProbes } from './probe-request.ts';
@@ -52,6 +52,6 @@ export function bareHost(name: string, requests: readonly ProbeRequest[] = []): 
   };
 }
 
-export function bareSnapshot(lanes: readonly LaneId[], requests: readonly ProbeRequest[] = []): Snapshot {
-  return { hosts: Object.fromEntries(lanes.map((lane) => [lane, known(bareHost(lane, requests))])), cluster: unknown('there is no cluster') };
+export function bareSnapshot(hostIds: readonly HostId[], requests: readonly ProbeRequest[] = []): Snapshot {
+  return { hosts: Object.fromEntries(hostIds.map((hostId) => [hostId, known(bareHost(hostId, requests))])), cluster: unknown('there is no cluster') };
 }

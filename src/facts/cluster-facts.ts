@@ -2,7 +2,7 @@ import type { AddonObjects } from './addon-objects.ts';
 import type { Fact } from '../plan/fact.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
 import type { ForeignObjects } from '../model/foreign.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { NodeRecord } from './node-record.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
@@ -117,7 +117,7 @@ export interface BootstrapTokenFact {
 
 /** The cluster as one healthy control plane reported it. Texts of shared objects are `Foreign`, because they may contain anything. */
 export interface ClusterFacts {
-  readonly via: LaneId;
+  readonly via: HostId;
   /** UID of the namespace `kube-system`, which identifies the cluster. */
   readonly uid: string;
   readonly version: string;

@@ -41,7 +41,7 @@ export function hostTraces(reading: Reading<View>): 'none' | 'some' | 'unknown' 
 }
 
 /** Whether a host has files of kubeadm but no mark of an interrupted kubewright run. This needs no cluster. */
-export function isStrange(reading: Reading<View>): boolean {
+export function isUnrecognised(reading: Reading<View>): boolean {
   return hostTraces(reading) === 'some' && [INIT_MARK, JOIN_MARK].every((mark) => halfDone(mark, reading) === 'foreign');
 }
 

@@ -1,12 +1,12 @@
 import type { Fact } from '../plan/fact.ts';
 import { unknown } from '../plan/fact.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { HostFacts } from './host-facts.ts';
 
 /** All results of one look. `cluster` is unknown if no control plane was found. */
 export interface Snapshot {
-  readonly hosts: Readonly<Record<LaneId, Fact<HostFacts>>>;
+  readonly hosts: Readonly<Record<HostId, Fact<HostFacts>>>;
   readonly cluster: Fact<ClusterFacts>;
 }
 
@@ -16,11 +16,11 @@ export interface View {
   readonly cluster: Fact<ClusterFacts>;
 }
 
-export function hostOf(snapshot: Snapshot, lane: LaneId): Fact<HostFacts> {
-  return snapshot.hosts[lane] ?? unknown(`${lane} was not observed`);
+export function hostOf(snapshot: Snapshot, hostId: HostId): Fact<HostFacts> {
+  return snapshot.hosts[hostId] ?? unknown(`${hostId} was not observed`);
 }
 
 /** Every host whose facts are known. */
-export function knownHosts({ hosts }: Pick<Snapshot, 'hosts'>): readonly (readonly [LaneId, HostFacts])[] {
-  return Object.entries(hosts).flatMap(([lane, fact]) => (fact.state === 'known' ? [[lane as LaneId, fact.value] as const] : []));
+export function knownHosts({ hosts }: Pick<Snapshot, 'hosts'>): readonly (readonly [HostId, HostFacts])[] {
+  return Object.entries(hosts).flatMap(([hostId, fact]) => (fact.state === 'known' ? [[hostId as HostId, fact.value] as const] : []));
 }

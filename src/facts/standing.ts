@@ -1,4 +1,4 @@
-import { joinState, hostTraces, isStrange } from './join-state.ts';
+import { joinState, hostTraces, isUnrecognised } from './join-state.ts';
 import type { Reading } from '../plan/fact.ts';
 import { hostOfNode } from './observed.ts';
 import type { Snapshot, View } from './snapshot.ts';
@@ -21,6 +21,6 @@ export function standingOf({ name, role }: { readonly name: string; readonly rol
   if (hostTraces(reading) === 'unknown') return 'unseen';
   const state = joinState(name, role, reading);
   if (state === 'absent') return 'new';
-  const isStranger = snapshot.cluster.state === 'known' ? state === 'foreign' : isStrange(reading);
+  const isStranger = snapshot.cluster.state === 'known' ? state === 'foreign' : isUnrecognised(reading);
   return isStranger && host.value.preflight?.isPrepared !== true ? 'strange' : 'ours';
 }

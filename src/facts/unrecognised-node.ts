@@ -8,7 +8,7 @@ import type { View } from './snapshot.ts';
 const JOIN_AGAIN = 'remove the node from the cluster file, run kubewright apply, add the node again and run apply again';
 
 /** Why a machine is not the cluster's node with this name, and cannot become it, and what to do. kubewright cleans only what its own interrupted runs left. */
-export function whyStrange(name: string, role: 'control-plane' | 'worker', reading: Reading<View>): string {
+export function whyUnrecognised(name: string, role: 'control-plane' | 'worker', reading: Reading<View>): string {
   const identity = kubeletIdentity(name, reading);
   if (identity === 'other-cluster')
     return `its machine is a node of another cluster: ${CLUSTER_CA} there is not the CA of this one. Correct its address in the cluster file, or reset the machine with the tool of its cluster`;

@@ -73,7 +73,7 @@ function checkedPlan(reviewed: Plan): Plan {
 }
 
 function planResultOf({ json, refused }: PlannedCluster): PlanResult {
-  return { plan: json, skipped: refused.map(({ id, lane, why }) => ({ step: id, node: lane, why })) };
+  return { plan: json, skipped: refused.map(({ id, hostId, why }) => ({ step: id, node: hostId, why })) };
 }
 
 function applyResultOf(end: OperationEnd<PlannedCluster>): ApplyResult {

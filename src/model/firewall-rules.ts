@@ -32,7 +32,7 @@ export interface Peer {
 }
 
 interface RuleSettings extends PortSettings {
-  readonly network: PortSettings['network'] & Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR'>;
+  readonly network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR'>;
 }
 
 /** ufw shows a range of one address as the address. */

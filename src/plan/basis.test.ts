@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readThrough, recordBasis } from './basis.ts';
 import type { Fact, FactKey } from './fact.ts';
 import { known, unknown } from './fact.ts';
-import { laneId } from './plan.ts';
+import { toHostId } from './plan.ts';
 
 interface Facts {
   readonly swap: Fact<{ readonly on: boolean; readonly size: number }>;
@@ -13,15 +13,15 @@ const facts = (on: boolean): Facts => ({ swap: known({ on, size: 1 }) });
 
 it('notes what was observed at the first read, and answers with what is predicted', () => {
   const basis = recordBasis();
-  const lane = laneId('cp-1');
-  expect(readThrough(basis, { facts: facts(false), observed: facts(true), lane }).read(swap)).toEqual(known({ on: false, size: 1 }));
-  readThrough(basis, { facts: facts(false), lane }).read(swap);
+  const hostId = toHostId('cp-1');
+  expect(readThrough(basis, { facts: facts(false), observed: facts(true), hostId }).read(swap)).toEqual(known({ on: false, size: 1 }));
+  readThrough(basis, { facts: facts(false), hostId }).read(swap);
   expect(basis.relied()).toMatchInlineSnapshot(`
     [
       {
         "digest": "8ccde3d668a437817077bdcf2b78d381a9237ed4423100dfc51f296be711050a",
         "fact": "swap",
-        "lane": "cp-1",
+        "hostId": "cp-1",
         "shown": "on",
       },
     ]
@@ -39,9 +39,9 @@ it('digests values whatever the order of their keys, and unknowns whatever their
   expect(digestOf({ swap: unknown('x') })).not.toBe(digestOf({ swap: { state: 'unreachable', why: 'x' } }));
 });
 
-it('is ordered by lane and fact, not by who read first', () => {
+it('is ordered by host and fact, not by who read first', () => {
   const basis = recordBasis();
-  for (const name of ['b', 'a']) readThrough(basis, { facts: facts(true), lane: laneId(name) }).read(swap);
+  for (const name of ['b', 'a']) readThrough(basis, { facts: facts(true), hostId: toHostId(name) }).read(swap);
   readThrough(basis, { facts: facts(true) }).read(swap);
-  expect(basis.relied().map(({ lane }) => lane)).toEqual([undefined, 'a', 'b']);
+  expect(basis.relied().map(({ hostId }) => hostId)).toEqual([undefined, 'a', 'b']);
 });

@@ -1,20 +1,20 @@
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { FactAnswer, Basis, Fact, FactKey, Reading } from './fact.ts';
-import type { LaneId, Relied } from './plan.ts';
+import type { HostId, Relied } from './plan.ts';
 
-/** Starts an empty basis. It keeps the first answer to each question, sorted by lane and fact. */
+/** Starts an empty basis. It keeps the first answer to each question, sorted by host and fact. */
 export function recordBasis(): Basis {
   const first = new Map<string, Map<string, Relied>>();
   const digests = new Map<string, string>();
   return {
     relied: () => byKey(first).flatMap((facts) => byKey(facts)),
-    note: (lane, fact, answer) => {
-      const facts = first.get(lane ?? '') ?? new Map<string, Relied>();
-      first.set(lane ?? '', facts);
+    note: (hostId, fact, answer) => {
+      const facts = first.get(hostId ?? '') ?? new Map<string, Relied>();
+      first.set(hostId ?? '', facts);
       if (facts.has(fact)) return;
       const { value, shown } = answer();
-      facts.set(fact, { fact, ...(lane !== undefined && { lane }), digest: digestOf(value, digests), shown });
+      facts.set(fact, { fact, ...(hostId !== undefined && { hostId }), digest: digestOf(value, digests), shown });
     },
   };
 }
@@ -36,14 +36,14 @@ export interface ReadFrom<F> {
   readonly facts: F;
   readonly observed?: F;
   /** Absent for facts about the whole cluster. */
-  readonly lane?: LaneId;
+  readonly hostId?: HostId;
 }
 
 /** Wraps facts so that the basis records every read. */
 export function readThrough<F>(basis: Basis, from: ReadFrom<F>): Reading<F> {
   return {
     read: (key) => {
-      basis.note(from.lane, key.key, () => answerOf(key, key.pick(from.observed ?? from.facts)));
+      basis.note(from.hostId, key.key, () => answerOf(key, key.pick(from.observed ?? from.facts)));
       return key.pick(from.facts);
     },
   };

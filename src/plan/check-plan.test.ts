@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkPlan } from './check-plan.ts';
 import type { Content, Need, Plan, Slot, Step } from './plan.ts';
-import { laneId, slotId } from './plan.ts';
+import { toHostId, slotId } from './plan.ts';
 import { collectTexts, slotsOfContent, textsOfContent } from './texts.ts';
 
 const token: Slot<'text'> = { slot: slotId('token'), type: 'text', secret: true, shown: 'join token' };
 const references = { slotsOf: slotsOfContent, textsOf: textsOfContent };
 
 function step(id: string, fields: Partial<Step<Content, undefined>> = {}): Step<Content, undefined> {
-  return { id, title: id, why: '', on: { lane: laneId('n') }, needs: [], provides: [], gates: [], actions: [], ...fields };
+  return { id, title: id, why: '', on: { hostId: toHostId('n') }, needs: [], provides: [], gates: [], actions: [], ...fields };
 }
 
 const after = (when: Need['when'], ...ids: string[]): readonly Need[] => ids.map((id) => ({ step: id, when }));

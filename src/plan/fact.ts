@@ -1,4 +1,4 @@
-import type { LaneId, Relied } from './plan.ts';
+import type { HostId, Relied } from './plan.ts';
 
 /** An observed value, or the reason why there is none. A failed observation is a value too, not an exception. */
 export type Fact<T> = { readonly state: 'known'; readonly value: T } | UnknownFact;
@@ -38,9 +38,9 @@ export interface FactAnswer {
   readonly shown: string;
 }
 
-/** Collects the facts that a plan relied on, over all lanes. */
+/** Collects the facts that a plan relied on, over all hosts. */
 export interface Basis {
   readonly relied: () => readonly Relied[];
   /** Calls `answer` only for the first read of a key. */
-  note(lane: LaneId | undefined, key: string, answer: () => FactAnswer): void;
+  note(hostId: HostId | undefined, key: string, answer: () => FactAnswer): void;
 }

@@ -1,9 +1,9 @@
 declare const slotBrand: unique symbol;
-declare const laneBrand: unique symbol;
+declare const hostBrand: unique symbol;
 
 export type SlotId = string & { readonly [slotBrand]: true };
 /** One host, as plans and the engine know it. */
-export type LaneId = string & { readonly [laneBrand]: true };
+export type HostId = string & { readonly [hostBrand]: true };
 
 /** A value that exists only during a run, such as a token or a CA. The plan contains only a reference to it. */
 export interface Slot<T extends 'text' | 'bytes' = 'text' | 'bytes'> {
@@ -41,7 +41,7 @@ export interface Step<A, G> {
   /** The reason for the step: its unmet goals as text. */
   readonly why: string;
   /** One host, or any healthy one of a pool, chosen when the step runs. */
-  readonly on: { readonly lane: LaneId } | { readonly anyOf: string };
+  readonly on: { readonly hostId: HostId } | { readonly anyOf: string };
   readonly needs: readonly Need[];
   readonly provides: readonly SlotId[];
   /** What may not work while the step runs, in the planner's own words. Steps with a word in common never run at the same time. */
@@ -54,7 +54,7 @@ export interface Step<A, G> {
 /** One fact that the planner read. */
 export interface Relied {
   readonly fact: string;
-  readonly lane?: LaneId;
+  readonly hostId?: HostId;
   readonly digest: string;
   readonly shown: string;
 }
@@ -72,6 +72,6 @@ export function slotId(value: string): SlotId {
   return value as SlotId;
 }
 
-export function laneId(value: string): LaneId {
-  return value as LaneId;
+export function toHostId(value: string): HostId {
+  return value as HostId;
 }

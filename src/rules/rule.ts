@@ -18,7 +18,7 @@ export interface Rule<I, T = unknown> {
   /** What to do, imperative. */
   readonly fix: string;
   /** Whether `audit --fix` repairs all or most of what the rule finds. */
-  readonly isMended?: true;
+  readonly isRepaired?: true;
   /** The probes that the rule needs from a host, besides those that its command always sends. */
   readonly probes: (target: T) => readonly ProbeRequest[];
   readonly check: (input: I) => RuleResult;

@@ -65,7 +65,7 @@ const longEtcdctl = (...words: readonly string[]): string => fixedEtcdctl(`--com
  * `kw_witness`: prints what the running member has at its current revision, as a part of the manifest of a backup (`contract/backup.ts`). A snapshot that is taken afterwards must have the
  * same. Prints nothing if the member does not answer.
  */
-export const WITNESS_SHELL = `kw_number() { printf %s "$1" | sed -n "s/.*\\"$2\\" *: *\\(-\\{0,1\\}[0-9][0-9]*\\).*/\\1/p" | head -n 1; }
+export const MEMBER_STATE_SHELL = `kw_number() { printf %s "$1" | sed -n "s/.*\\"$2\\" *: *\\(-\\{0,1\\}[0-9][0-9]*\\).*/\\1/p" | head -n 1; }
 kw_witness() {
   status=$(${fixedEtcdctl('-w', 'json', 'endpoint', 'status')}) && revision=$(kw_number "$status" revision) || return 1
   hash=$(${longEtcdctl('-w', 'json', 'endpoint', 'hashkv')} --rev="$revision") || return 1

@@ -26,26 +26,26 @@ async function planFrom(before: Cluster, after: Cluster, changed: readonly strin
   const asked = new Set<string>();
   const said: string[] = [];
   const fleet: Fleet = new Map(
-    [...new SimOperator(world).fleet].map(([lane, host]) => {
+    [...new SimOperator(world).fleet].map(([hostId, host]) => {
       const read = (...question: Parameters<typeof host.read>): Promise<string> => {
-        asked.add(lane);
+        asked.add(hostId);
         return host.read(...question);
       };
-      return [lane, { ...host, read }];
+      return [hostId, { ...host, read }];
     }),
   );
   const planned = await world.clock.drive(planFor(loadedOf(after), fleet, { collect: true, changed: new Set(changed), onProgress: (line) => said.push(line) }));
   return { planned, asked: [...asked].toSorted(), said };
 }
 
-const lanesOf = ({ plan }: PlannedCluster): readonly string[] => [...new Set(plan.steps.flatMap(({ on }) => ('lane' in on ? [on.lane as string] : [])))];
+const hostIdsOf = ({ plan }: PlannedCluster): readonly string[] => [...new Set(plan.steps.flatMap(({ on }) => ('hostId' in on ? [on.hostId as string] : [])))];
 
 describe('a node is added to a running cluster', () => {
   it('a worker: only it and the control planes are looked at', async () => {
     const { planned, asked, said } = await planFrom(clusterWith(node('w-2', 22)), clusterWith(node('w-2', 22), node('w-3', 23)), ['w-3']);
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-3']);
     expect(planned.refused).toEqual([]);
-    expect(lanesOf(planned)).toContain('w-3');
+    expect(hostIdsOf(planned)).toContain('w-3');
     expect(said).toContain('skipping w-1, w-2, which this change does not affect');
     // Preflight reports nothing about them.
     expect(said.join('\n')).not.toContain('could not be seen');
@@ -54,7 +54,7 @@ describe('a node is added to a running cluster', () => {
   it('a worker, while another one of the file has not joined: all are looked at', async () => {
     const { planned, asked } = await planFrom(clusterWith(), clusterWith(node('w-2', 22), node('w-3', 23)), ['w-3']);
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2', 'w-3']);
-    expect(lanesOf(planned)).toEqual(expect.arrayContaining(['w-2', 'w-3']));
+    expect(hostIdsOf(planned)).toEqual(expect.arrayContaining(['w-2', 'w-3']));
   });
 
   it.each<readonly [what: string, change: Partial<ClusterEntry>, step: string]>([
@@ -71,6 +71,6 @@ describe('a node is added to a running cluster', () => {
   it('a control plane: the API proxies of all nodes get it', async () => {
     const { planned, asked } = await planFrom(clusterWith(), clusterWith(node('cp-4', 14, 'control-plane')), ['cp-4']);
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'cp-4', 'w-1']);
-    expect(lanesOf(planned)).toContain('w-1');
+    expect(hostIdsOf(planned)).toContain('w-1');
   });
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { checkWellFormed } from '../app/plans/plan-json.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
 import { plainEntry, clusterOf } from '../planners/testing/any-cluster.ts';
 import { cases } from '../planners/testing/cases.ts';
@@ -44,7 +44,7 @@ async function problemsOf({ names, controlPlanes, mishap, at = 0 }: Case, hooks:
   const before = entries[controlPlanes];
   const entry = chosen.reduce((now, { file }) => file?.(now) ?? now, before);
   const original = await deployed(controlPlanes);
-  const world = copyWorld(original, clusterOf({ ...before, nodes: [...before.nodes, ...entry.nodes.filter(({ name }) => !original.machines.has(laneId(name)))] }));
+  const world = copyWorld(original, clusterOf({ ...before, nodes: [...before.nodes, ...entry.nodes.filter(({ name }) => !original.machines.has(toHostId(name)))] }));
   world.deeds.push(...original.deeds);
   for (const edit of chosen) edit.world?.(world);
   const outages = new Set<string>();

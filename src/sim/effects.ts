@@ -42,8 +42,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   file: (action, work) => {
     const { path, mode, owner, content } = action;
     const text = textOf(content, work);
-    const foretold = viewAfter(action, work).host;
-    const fact = foretold.state === 'known' ? foretold.value.files[path] : undefined;
+    const predicted = viewAfter(action, work).host;
+    const fact = predicted.state === 'known' ? predicted.value.files[path] : undefined;
     if (fact?.type === 'file' && fact.sha256 !== sha256(text)) throw new Error(`${path} is not what was predicted`);
     work.machine.write(path, text, { mode, owner });
   },

@@ -10,7 +10,7 @@ import type { ProbeRequest } from '../facts/probe-request.ts';
 import { anyCluster, anyHost, memberFact, nodeFact } from '../facts/testing/fact-arbitraries.ts';
 import { watchedObjects } from '../parts/lists-of.ts';
 import { known, unknown } from '../plan/fact.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
 import { askedBy, encodeHost } from './encode-host.ts';
 
@@ -112,19 +112,19 @@ it('the answer of a simulated cluster is read as the facts that it is made of', 
         Object.entries(facts.workloads).map(([name, workload]) => [name, workload.isRolledOut ? { ...workload, ready: workload.desired } : workload]),
       );
       const whole = { ...facts, nodes: labelled, etcdMembers: known(members), workloads: settled };
-      expect(parseCluster(encodeCluster(whole), laneId('cp-1'), watchedObjects())).toEqual(known(whole));
+      expect(parseCluster(encodeCluster(whole), toHostId('cp-1'), watchedObjects())).toEqual(known(whole));
     }),
     { numRuns: 50 },
   );
 });
 
 it('etcd without quorum, and an API server that is not ready, are unknown', () => {
-  const facts = { via: laneId('cp-1'), uid: 'u', version: 'v1', nodes: { 'cp-1': nodeFact('cp-1') }, configMaps: {}, apiEndpoints: [], workloads: {}, bootstrapTokens: [] };
-  const read = parseCluster(encodeCluster({ ...facts, etcdMembers: unknown('deadline exceeded') }), laneId('cp-1'), watchedObjects());
+  const facts = { via: toHostId('cp-1'), uid: 'u', version: 'v1', nodes: { 'cp-1': nodeFact('cp-1') }, configMaps: {}, apiEndpoints: [], workloads: {}, bootstrapTokens: [] };
+  const read = parseCluster(encodeCluster({ ...facts, etcdMembers: unknown('deadline exceeded') }), toHostId('cp-1'), watchedObjects());
   expect(read).toMatchObject({ state: 'known', value: { etcdMembers: unknown('deadline exceeded') } });
-  expect(parseCluster(encodeNoCluster('connection refused'), laneId('cp-1'), watchedObjects())).toEqual(unknown('cp-1: connection refused'));
+  expect(parseCluster(encodeNoCluster('connection refused'), toHostId('cp-1'), watchedObjects())).toEqual(unknown('cp-1: connection refused'));
   expect(
-    parseCluster(encodeCluster({ ...facts, etcdMembers: known([memberFact('cp-1', { isLeader: true, clientURLs: ['https://a:2379'] })]) }), laneId('cp-1'), watchedObjects()),
+    parseCluster(encodeCluster({ ...facts, etcdMembers: known([memberFact('cp-1', { isLeader: true, clientURLs: ['https://a:2379'] })]) }), toHostId('cp-1'), watchedObjects()),
   ).toMatchObject({
     value: { etcdMembers: { value: [{ isLeader: true, isHealthy: true }] } },
   });

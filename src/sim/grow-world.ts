@@ -1,5 +1,5 @@
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { settleWorld } from './sim-controllers.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -15,7 +15,7 @@ export function growWorld(small: SimWorld, larger: Cluster, pattern: string): Si
   const from = small.machine(pattern);
   const node = small.cluster?.nodes[pattern];
   for (const machine of world.machines.values()) {
-    const same = small.machines.get(laneId(machine.name));
+    const same = small.machines.get(toHostId(machine.name));
     becomeLike(machine, same ?? from);
     if (same === undefined && node !== undefined) small.cluster?.put({ ...node, name: machine.name, internalIPs: [machine.address] });
   }
@@ -41,6 +41,6 @@ export function copyWorld(world: SimWorld, cluster: Cluster): SimWorld {
   const copy = new SimWorld(cluster, new VirtualClock());
   copy.countOnFrom(world);
   copy.cluster = world.cluster?.copy();
-  for (const [lane, machine] of world.machines) copy.machines.get(lane)?.becomeCopyOf(machine);
+  for (const [hostId, machine] of world.machines) copy.machines.get(hostId)?.becomeCopyOf(machine);
   return copy;
 }

@@ -3,8 +3,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { observeFleet } from '../app/look/observe-fleet.ts';
 import { observeStatus } from '../app/look/observe-status.ts';
 import { AppError } from '../errors/app-error.ts';
-import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
-import { laneId } from '../plan/plan.ts';
+import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
+import { toHostId } from '../plan/plan.ts';
 import { awaitNetworkPods } from '../planners/nodes/await-joined.ts';
 import { goal } from '../planners/board/step-types.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
@@ -24,7 +24,7 @@ const world = await runningWorld();
 
 /** Changes of a plan on other machines than the hostile one. */
 function elsewhere({ steps }: DeployPlan): Readonly<Record<string, string>> {
-  const others = steps.filter(({ on }) => !('lane' in on) || on.lane !== HOSTILE);
+  const others = steps.filter(({ on }) => !('hostId' in on) || on.hostId !== HOSTILE);
   return Object.fromEntries(others.map(({ id, actions }) => [id, JSON.stringify(actions)]));
 }
 
@@ -54,7 +54,7 @@ async function whatIsWrong(behaviour: Behaviour, loaded = grown): Promise<readon
     const found = elsewhere(plan);
     const wanted: Readonly<Record<string, string>> = 'cluster/ready' in found ? expected : withoutOne;
     const ids = [...new Set([...Object.keys(wanted), ...Object.keys(found)])];
-    const isTold = refused.length > 0 || world.said.some((line) => line.includes(HOSTILE)) || plan.steps.some(({ on }) => 'lane' in on && on.lane === HOSTILE);
+    const isTold = refused.length > 0 || world.said.some((line) => line.includes(HOSTILE)) || plan.steps.some(({ on }) => 'hostId' in on && on.hostId === HOSTILE);
     return [
       ...ids.filter((id) => found[id] !== wanted[id]).map((id) => `${id} is another one`),
       ...(behaviour.poses && !isTold ? ['nobody is told of the machine'] : []),
@@ -100,12 +100,12 @@ describe('one hostile worker', () => {
     const status = async (behaviour: Behaviour) => {
       breakInto(world, HOSTILE, behaviour);
       const { fleet } = new SimOperator(world);
-      const look = { fleet, controlPlanes: controlPlaneLanes(grown.cluster.nodes), probes: () => [], signal: new AbortController().signal };
+      const look = { fleet, controlPlanes: controlPlaneIds(grown.cluster.nodes), probes: () => [], signal: new AbortController().signal };
       const { cluster, hosts } = await world.clock.drive(observeStatus(look));
       return {
         nodes: cluster.state === 'known' ? cluster.value.nodes : cluster.why,
         others: Object.entries(hosts)
-          .filter(([name]) => laneId(name) !== HOSTILE)
+          .filter(([name]) => toHostId(name) !== HOSTILE)
           .map(([name, { state }]) => `${name} ${state}`)
           .sort(),
       };
@@ -138,7 +138,7 @@ describe('a worker that poses as a control plane', () => {
   const asked = async (behaviour: Behaviour, loaded: typeof grown): Promise<string> => {
     breakInto(world, HOSTILE, behaviour, { othersAnswer: false });
     const { fleet } = new SimOperator(world);
-    const { cluster } = await world.clock.drive(observeFleet(fleet, [], { controlPlanes: controlPlaneLanes(loaded.cluster.nodes), signal: new AbortController().signal }));
+    const { cluster } = await world.clock.drive(observeFleet(fleet, [], { controlPlanes: controlPlaneIds(loaded.cluster.nodes), signal: new AbortController().signal }));
     return cluster.state === 'known' ? `followed ${cluster.value.via}` : cluster.why;
   };
 

@@ -3,7 +3,7 @@ import { ClusterReader } from '../app/look/cluster-reader.ts';
 import { judgeGate } from '../app/gates/judge-gate.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { unknown } from '../plan/fact.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { identityOf } from '../planners/nodes/join.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { expectedOf } from '../rules/verify/expected-cluster.ts';
@@ -16,7 +16,7 @@ it('the proof of a node whose kubelet has stopped says so, and suspects no other
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
   const { fleet } = new SimOperator(world);
-  const reader = new ClusterReader(fleet, [laneId('cp-1')], { hosts: {}, cluster: unknown('not looked at') });
+  const reader = new ClusterReader(fleet, [toHostId('cp-1')], { hosts: {}, cluster: unknown('not looked at') });
   const judge = () => world.clock.drive(judgeGate(identityOf('w-1'), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal));
   expect(await judge()).toEqual({ open: true });
   const machine = world.machine('w-1');

@@ -4,7 +4,7 @@ import { partListsOf } from '../app/look/part-lists-of.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { KUBELET_ADDRESSES } from '../facts/kubelet-addresses.ts';
 import { BOOTSTRAP_KUBELET_CONF, SUPER_ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
-import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { unknown } from '../plan/fact.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -33,7 +33,7 @@ export async function judgeWorld(world: SimWorld, cluster: Cluster): Promise<rea
     observeFleet(
       fleet,
       roles.flatMap((role) => verifyProbes({ role })),
-      { signal: new AbortController().signal, controlPlanes: controlPlaneLanes(expected.nodes) },
+      { signal: new AbortController().signal, controlPlanes: controlPlaneIds(expected.nodes) },
     ),
   );
   return [...world.violations, ...judgeDeeds(world, expected), ...judgeRemains(world), ...judgeRules(expected, snapshot, cluster), ...judgeBytes(world, expected)];

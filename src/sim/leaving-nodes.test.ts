@@ -12,7 +12,7 @@ import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
 import type { NodeFact } from '../facts/cluster-facts.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
@@ -40,8 +40,8 @@ const edit = ({ cluster }: SimWorld, name: string, change: Partial<NodeFact>): v
 /** Gives the name of a node to a bare machine, and returns the old one. */
 function succeed(world: SimWorld, name: string, address: string): SimMachine {
   const old = world.machine(name);
-  world.machines.set(laneId(`former ${name}`), old);
-  world.machines.set(laneId(name), new SimMachine(name, address));
+  world.machines.set(toHostId(`former ${name}`), old);
+  world.machines.set(toHostId(name), new SimMachine(name, address));
   settleWorld(world);
   return old;
 }
@@ -108,8 +108,8 @@ it('names the old machine of a dead node that was replaced under its name, in th
   expect(await stepsOf(world, wanted)).toEqual([]);
   old.boot();
   const { fleet } = new SimOperator(world);
-  const reach = (machines: readonly { readonly name: string }[]): Fleet => new Map(machines.map(({ name }) => [laneId(name), fleet.get(laneId(`former ${name}`))!]));
-  const inFile = new Map([...fleet].filter(([lane]) => !lane.startsWith('former ')));
+  const reach = (machines: readonly { readonly name: string }[]): Fleet => new Map(machines.map(({ name }) => [toHostId(name), fleet.get(toHostId(`former ${name}`))!]));
+  const inFile = new Map([...fleet].filter(([hostId]) => !hostId.startsWith('former ')));
   const { nodes } = await world.clock.drive(clusterStatus({ cluster: wanted.cluster, fleet: inFile, reach, signal: new AbortController().signal }));
   expect(nodes.filter((node) => !node.inFile)).toMatchObject([{ name: 'cp-2', address: '10.0.0.12' }]);
 });
@@ -154,7 +154,14 @@ describe('the old machine of a replaced node acts as that node', () => {
   /** `loaded` has the address from `--node`, and `unedited` is the file. */
   function reset(world: SimWorld, loaded: LoadedCluster, machine: string) {
     const { fleet } = new SimOperator(world);
-    const context = { fleet: new Map([...fleet, [laneId('w-1'), fleet.get(laneId(machine))!]]), signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [], only: ['w-1'] };
+    const context = {
+      fleet: new Map([...fleet, [toHostId('w-1'), fleet.get(toHostId(machine))!]]),
+      signal,
+      onProgress: () => undefined,
+      purpose: PREVIEW,
+      allowed: [],
+      only: ['w-1'],
+    };
     return world.clock.drive(planClusterReset(loaded, context));
   }
 
@@ -224,7 +231,7 @@ describe('the plan', () => {
     const world = running();
     const taints = ['gpu', 'node.kubernetes.io/unschedulable'].map((key) => ({ key, value: '', effect: 'NoSchedule' }));
     edit(world, 'w-1', { labels: { 'kubernetes.io/hostname': 'w-1', disk: 'fast', rack: 'a' }, taints });
-    world.machines.set(laneId('db-1'), world.machine('w-1'));
+    world.machines.set(toHostId('db-1'), world.machine('w-1'));
     const said = await saidFor(world, changed('w-1', { name: 'db-1', labels: { rack: 'a' } }));
     expect(said).toContain('w-1 loses what the cluster file does not have: label disk, taint gpu:NoSchedule\n');
     expect(said).toContain('local volumes that are bound to the name w-1');

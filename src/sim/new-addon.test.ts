@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { observeFleet } from '../app/look/observe-fleet.ts';
 import { partListsOf } from '../app/look/part-lists-of.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { controlPlaneLanes } from '../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
 import { clusterScript } from '../facts/observe/cluster-script.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { portsBetween } from '../model/node-ports.ts';
@@ -48,7 +48,7 @@ async function actionsOf(world: SimWorld, cluster: Cluster): Promise<readonly st
 }
 
 async function findingsOf(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
-  const look = { signal: new AbortController().signal, controlPlanes: controlPlaneLanes(cluster.nodes) };
+  const look = { signal: new AbortController().signal, controlPlanes: controlPlaneIds(cluster.nodes) };
   const snapshot = await world.clock.drive(observeFleet(new SimOperator(world).fleet, [], look));
   return addonDown.check({ ...healthyInput, snapshot, parts: partListsOf(cluster, snapshot) }).findings.flatMap(({ evidence }) => evidence);
 }

@@ -4,7 +4,7 @@ import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Cluster } from '../model/cluster.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -45,7 +45,7 @@ describe.each<readonly [what: string, ...names: string[]]>([
     for (const name of names) {
       const of = (step: string): number => ids.indexOf(`${name}/${step}`);
       expect([of('drain') < of('reset'), of('reset') < of('forget')]).toEqual([true, true]);
-      expect(world.machines.get(laneId(name))?.paths('/etc/kubernetes')).toEqual([]);
+      expect(world.machines.get(toHostId(name))?.paths('/etc/kubernetes')).toEqual([]);
     }
     expect(Object.keys(world.cluster?.nodes ?? {}).toSorted()).toEqual(left.nodes.map(({ name }) => name as string).toSorted());
     expect((await planOn(world, loadedOf(left))).plan.steps).toEqual([]);
@@ -67,11 +67,11 @@ it('all nodes forget their connections to a control plane after it has left, unl
   const forgetting = async (wanted: Cluster, world?: SimWorld) =>
     (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) => actions.some(({ action }) => action.kind === 'connections-forgotten'));
   const ofEach = { needs: [{ step: 'cp-1/leave-etcd' }], actions: [{ action: { address: '10.0.0.11' } }] };
-  expect(await forgetting(without('cp-1'))).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((lane) => ({ on: { lane }, ...ofEach })));
+  expect(await forgetting(without('cp-1'))).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach })));
   const interrupted = await running();
   interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
   interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
-  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((lane) => ({ on: { lane }, ...ofEach, needs: [] })));
+  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach, needs: [] })));
   // Without its member and its machine, only its own kubelet has reported the address.
   interrupted.machine('cp-1').cut();
   interrupted.dead = ['cp-1'];
@@ -98,8 +98,8 @@ const moved = clusterOf({
 
 /** The simulation finds the machine of a node by its name. */
 function rename(world: SimWorld, from: string, name: string): void {
-  world.machines.set(laneId(name), Object.assign(world.machine(from), { name }));
-  world.machines.delete(laneId(from));
+  world.machines.set(toHostId(name), Object.assign(world.machine(from), { name }));
+  world.machines.delete(toHostId(from));
 }
 
 const operations: Readonly<Record<string, Operation>> = {
@@ -136,8 +136,8 @@ const operations: Readonly<Record<string, Operation>> = {
   'another machine takes the name of a worker that runs': {
     wanted: changed('w-1', { address: '10.0.0.91' }),
     happens: (world) => {
-      world.machines.set(laneId('former w-1'), world.machine('w-1'));
-      world.machines.set(laneId('w-1'), new SimMachine('w-1', '10.0.0.91'));
+      world.machines.set(toHostId('former w-1'), world.machine('w-1'));
+      world.machines.set(toHostId('w-1'), new SimMachine('w-1', '10.0.0.91'));
     },
   },
   'a control plane that was removed as dead is back, and in the file again': {
@@ -248,7 +248,7 @@ it('status names a machine that is back after its node was removed as dead, and 
   await applyOn(world, left);
   const namesNow = async (): Promise<readonly string[]> => {
     const { fleet } = new SimOperator(world);
-    const hostsOf = (names: readonly string[]): Fleet => new Map([...fleet].filter(([lane]) => names.includes(lane)));
+    const hostsOf = (names: readonly string[]): Fleet => new Map([...fleet].filter(([hostId]) => names.includes(hostId)));
     const status = await world.clock.drive(
       clusterStatus({
         cluster: left.cluster,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { laneId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import type { ResetContext } from '../app/reset/plan-cluster-reset.ts';
@@ -29,7 +29,7 @@ it('one machine that the cluster no longer has is given back, and no other chang
   const { planned, outcome } = await resetMachinesOn(world, loaded, ['w-1']);
   expect(outcome).toMatchObject({ result: 'succeeded' });
   expect(planned.plan.steps.map(({ id }) => id)).toEqual(['w-1/reset']);
-  expect(world.machines.get(laneId('w-1'))?.paths('/etc/kubernetes')).toEqual([]);
+  expect(world.machines.get(toHostId('w-1'))?.paths('/etc/kubernetes')).toEqual([]);
   expect(contentsBut(world, 'w-1')).toEqual(others);
 });
 

@@ -8,7 +8,7 @@ import { statusScript } from '../facts/observe/status-view.ts';
 import type { Fleet } from '../app/look/observe-fleet.ts';
 import type { Host, LockAnswer, LockHolder, HostRunEvent, RunRequest } from '../hosts/host.ts';
 import { watchedObjects } from '../parts/lists-of.ts';
-import type { LaneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
 import { TrafficMeter } from '../hosts/traffic-meter.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
 import type { FetchOutcome, FetchRequest } from '../hosts/shared-files.ts';
@@ -44,7 +44,7 @@ export class SimOperator {
 
   constructor(world: SimWorld) {
     this.#world = world;
-    this.fleet = new Map([...world.machines].map(([lane, machine]) => [lane, world.disguise(this.#host(lane, machine))]));
+    this.fleet = new Map([...world.machines].map(([hostId, machine]) => [hostId, world.disguise(this.#host(hostId, machine))]));
   }
 
   get isAlive(): boolean {
@@ -71,10 +71,10 @@ export class SimOperator {
     for (const [job, on] of this.#attached) if (on === machine) job.die();
   }
 
-  #host(lane: LaneId, machine: SimMachine): Host {
+  #host(hostId: HostId, machine: SimMachine): Host {
     const meter = new TrafficMeter();
     return {
-      target: { name: lane, address: machine.address, user: 'root' },
+      target: { name: hostId, address: machine.address, user: 'root' },
       traffic: () => meter.traffic(),
       read: async (script) => (meter.sent(PROGRAMS.read.length + script.length), await this.#reach(machine), this.#read(machine, script)),
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),

@@ -6,8 +6,8 @@ import type { Cluster } from '../model/cluster.ts';
 import { hasQuorum } from '../model/quorum.ts';
 import type { Fact } from '../plan/fact.ts';
 import { known, unknown } from '../plan/fact.ts';
-import type { LaneId } from '../plan/plan.ts';
-import { laneId } from '../plan/plan.ts';
+import type { HostId } from '../plan/plan.ts';
+import { toHostId } from '../plan/plan.ts';
 import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import type { DeployStep } from '../planners/board/step-types.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
@@ -32,7 +32,7 @@ export class SimWorld {
   /** The name of the cluster in the cluster file. */
   readonly name: string;
   readonly clock: VirtualClock;
-  readonly machines: Map<LaneId, SimMachine>;
+  readonly machines: Map<HostId, SimMachine>;
   cluster: SimCluster | undefined;
   /** Successful actions, in order. */
   readonly deeds: Deed[] = [];
@@ -67,11 +67,11 @@ export class SimWorld {
   constructor(cluster: Cluster, clock: VirtualClock) {
     this.name = cluster.wide.name;
     this.clock = clock;
-    this.machines = new Map(cluster.nodes.map(({ name, address }) => [laneId(name), new SimMachine(name, address.openFor(name))]));
+    this.machines = new Map(cluster.nodes.map(({ name, address }) => [toHostId(name), new SimMachine(name, address.openFor(name))]));
   }
 
   machine(name: string): SimMachine {
-    const found = this.machines.get(laneId(name));
+    const found = this.machines.get(toHostId(name));
     if (found === undefined) throw new Error(`there is no machine ${name}`);
     return found;
   }
@@ -156,7 +156,7 @@ export class SimWorld {
     const allReady = nodes.length > 0 && nodes.every(([, { isReady }]) => isReady);
     const workloads = Object.entries(cluster.workloads).map(([name, workload]) => [name, { ...workload, desired: 1, ready: allReady ? 1 : 0, isRolledOut: allReady }] as const);
     return known({
-      via: laneId(machine.name),
+      via: toHostId(machine.name),
       uid: cluster.uid,
       version: apiServerVersion(machine),
       nodes: Object.fromEntries(nodes),

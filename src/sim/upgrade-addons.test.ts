@@ -34,5 +34,5 @@ it('kube-proxy gets its CPU request back before its new pods reach all nodes', a
   const { shell, inputs } = kindOf(step.actions[0]!.action).script();
   expect(shell).toMatch(/phase addon kube-proxy .*\n.* patch daemonset\/kube-proxy .*\n[^]*rollout status daemonset\/kube-proxy/);
   expect(Object.entries(texts).findLast(([digest]) => JSON.stringify(inputs.at(-1)).includes(digest))?.[1]).toContain('cpu: 100m');
-  expect(step.actions.at(-1)?.action).toMatchObject({ kind: 'objects', witness: 'kube-system/DaemonSet/kube-proxy' });
+  expect(step.actions.at(-1)?.action).toMatchObject({ kind: 'objects', digestHolder: 'kube-system/DaemonSet/kube-proxy' });
 });

@@ -24,7 +24,7 @@ import type { Host } from '../../src/hosts/host.ts';
 import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import type { SnapshotSchedule } from '../../src/model/cluster.ts';
 import { contextOf } from '../../src/model/cluster.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { etcdSnapshotFiles } from '../../src/planners/files/etcd-snapshots.ts';
 import { snapshotUploadFiles } from '../../src/planners/files/snapshot-uploads.ts';
 import { etcdctl } from '../../src/shell/kubectl.ts';
@@ -126,7 +126,7 @@ it('a snapshot that stays on the node can be listed and opened, also when the no
     const [host] = fleetOf(bench, own.host, port).values() as unknown as readonly [Host];
     const read: Host['read'] = async (script, options) => (await host.read(moved(script), options)).replaceAll(etc, '/etc/kubewright');
     const here: Host = { ...host, read, download: (script, options) => host.download(moved(script), options) };
-    return await use(new Map([[laneId('cp-1'), here]]), here);
+    return await use(new Map([[toHostId('cp-1'), here]]), here);
   };
   const loaded = await clusterFile();
   const open = (which: string) => withNode((fleet) => openSnapshot({ name: which, loaded, fleet, signal, onProgress: () => undefined }));

@@ -6,7 +6,7 @@ import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { KUBELET_CONFIG } from '../../src/facts/kubernetes-paths.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { applyOn } from '../../src/sim/deployment.ts';
 import { copyWorld } from '../../src/sim/grow-world.ts';
 import { settleWorld } from '../../src/sim/sim-controllers.ts';
@@ -51,7 +51,7 @@ async function run(world: SimWorld, line: string) {
 }
 
 const situations: Readonly<Record<string, Situation>> = {
-  'add-node.md#add-a-node': { happens: ({ machines }) => machines.set(laneId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
+  'add-node.md#add-a-node': { happens: ({ machines }) => machines.set(toHostId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
   'remove-node.md#remove-a-node': {},
   'remove-node.md#remove-it-in-the-cluster-file': { file: FILE.replace(/.*w-2.*\n/, '') },
   'remove-dead-node.md#remove-a-dead-node': { happens: (world) => world.machine('w-2').cut() },
@@ -72,11 +72,11 @@ const situations: Readonly<Record<string, Situation>> = {
     file: FILE.replace('10.0.0.21, role: worker', '10.0.0.21, role: control-plane').replace('w-2', 'db-1'),
     // The simulation finds the machine of a node by its name.
     happens: (world) => {
-      world.machines.set(laneId('db-1'), Object.assign(world.machine('w-2'), { name: 'db-1' }));
-      world.machines.delete(laneId('w-2'));
+      world.machines.set(toHostId('db-1'), Object.assign(world.machine('w-2'), { name: 'db-1' }));
+      world.machines.delete(toHostId('w-2'));
     },
   },
-  'replace-node.md#put-another-machine-in-its-place': { happens: ({ machines }) => machines.set(laneId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
+  'replace-node.md#put-another-machine-in-its-place': { happens: ({ machines }) => machines.set(toHostId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
   'replace-node.md#reinstall-or-replace-a-machine': { happens: (world) => world.machine('w-1').reinstall() },
   'control-plane-down.md#work-with-a-control-plane-that-is-down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
   'settings.md#change-settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },

@@ -6,7 +6,7 @@ import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
 import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
 import type { Verbs } from '../../src/app/verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { madeFor } from '../../src/sim/deployment.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import type { SimWorld } from '../../src/sim/sim-world.ts';
@@ -19,7 +19,7 @@ export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
   const reach: Reach = (wanted) =>
     new Map(
       wanted.flatMap(({ name, address }) =>
-        [...world.machines].filter(([, machine]) => machine.hasAddress(address)).map(([lane]) => [laneId(name), operator.fleet.get(lane)!] as const),
+        [...world.machines].filter(([, machine]) => machine.hasAddress(address)).map(([hostId]) => [toHostId(name), operator.fleet.get(hostId)!] as const),
       ),
     );
   return {

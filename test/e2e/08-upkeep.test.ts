@@ -34,7 +34,7 @@ describe('a running cluster', () => {
   let first: Machine;
   /** All machines that are nodes at the end. */
   let others: readonly Machine[];
-  let witness: Machine;
+  let observer: Machine;
   let operator: OperatorKubectl;
 
   beforeAll(async () => {
@@ -44,8 +44,8 @@ describe('a running cluster', () => {
     first = await machineOfInit(before.filter(isControlPlane));
     const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: 4 });
     others = machines.filter(({ name }) => name !== first.name && (name === JOINS || cluster.machines.some((node) => node.name === name)));
-    witness = others.find(isControlPlane)!;
-    operator = { ...(await operatorOf(cluster)), server: `https://${witness.address}:6443` };
+    observer = others.find(isControlPlane)!;
+    operator = { ...(await operatorOf(cluster)), server: `https://${observer.address}:6443` };
   });
 
   afterAll(async () => endSharedCluster());
@@ -53,7 +53,10 @@ describe('a running cluster', () => {
   it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
     const document = parseDocument(readFileSync(file, 'utf8'));
     document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
-    document.addIn(['spec', 'nodes'], (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === JOINS));
+    document.addIn(
+      ['spec', 'nodes'],
+      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === JOINS),
+    );
     writeFileSync(file, String(document));
     const controlPlanes = [first, ...others.filter(isControlPlane)] as const;
     const attempts = { write: writeThroughAny(operator.kubeconfig, controlPlanes), members: await membersServe(2, controlPlanes) };
@@ -83,9 +86,9 @@ describe('a running cluster', () => {
     await offerName(operator, AFTERWARDS);
     await allGood({ ...everythingOf(remaining), ...nameInPods(remaining, AFTERWARDS) }, WELL_WITHIN_MS);
     const left = others.filter(isControlPlane);
-    expect((await etcdMembers(witness)).map(({ name }) => name)).toEqual(left.map(({ name }) => name).toSorted());
+    expect((await etcdMembers(observer)).map(({ name }) => name)).toEqual(left.map(({ name }) => name).toSorted());
     expect(await apiEndpoints(operator)).toEqual(left.map(({ address }) => address).toSorted());
-    const { report } = await auditedFrom(witness);
+    const { report } = await auditedFrom(observer);
     expect(report.findings.filter(({ code }) => /^shared-|-of-one-node$|^kubernetes-endpoints/.test(code))).toEqual([]);
   });
 

@@ -11,7 +11,7 @@ import { appliedSettings, defaultsOfCluster } from '../../src/planners/changes/c
 import { DraftBoard } from '../../src/planners/board/draft-board.ts';
 import { decideWhatGoes } from '../../src/planners/reset/what-goes.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
-import { livingSnapshot, withCluster } from '../../src/planners/testing/running.ts';
+import { runningSnapshot, withCluster } from '../../src/planners/testing/running.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 
 const recorded = (name: string): string => readFileSync(join(import.meta.dirname, 'recorded', name), 'utf8');
@@ -43,7 +43,7 @@ describe('objects that kubewright 0.1.0 wrote in a cluster', () => {
   const configMaps = Object.fromEntries(configMapsOf(recorded('objects/applied-settings.json')));
 
   it('the ConfigMap has the applied settings, and means the first defaults', () => {
-    const board = new DraftBoard(withCluster(livingSnapshot(clusterOf(plainEntry)), () => ({ configMaps })));
+    const board = new DraftBoard(withCluster(runningSnapshot(clusterOf(plainEntry)), () => ({ configMaps })));
     expect(appliedSettings(board)).toEqual({ networkPlugin: 'flannel', kubelet: { maxPods: 120 }, kubeProxy: { conntrack: { tcpCloseWaitTimeout: '30m' } } });
     expect(defaultsOfCluster(board)).toBe(1);
   });

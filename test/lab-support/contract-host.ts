@@ -6,7 +6,7 @@ import type { ProbeRequest } from '../../src/facts/probe-request.ts';
 import type { View } from '../../src/facts/snapshot.ts';
 import type { Host, HostRunEvent, RunRequest } from '../../src/hosts/host.ts';
 import { unknown } from '../../src/plan/fact.ts';
-import type { LaneId } from '../../src/plan/plan.ts';
+import type { HostId } from '../../src/plan/plan.ts';
 import type { DeployStep } from '../../src/planners/board/step-types.ts';
 import { asksCluster } from '../../src/sim/asks-cluster.ts';
 import { meansErrors } from './means-effects.ts';
@@ -35,14 +35,14 @@ export class ContractRecord {
 export interface ContractWorld {
   readonly fleet: Fleet;
   /** The machine through which the cluster is read. */
-  readonly witness: LaneId;
+  readonly observer: HostId;
   readonly steps: readonly Pick<DeployStep, 'id' | 'actions'>[];
   readonly record: ContractRecord;
 }
 
 /** A fleet whose hosts read their own facts before and after every step, and compare them with the predictions of the actions. */
 export function contractFleet(world: ContractWorld): Fleet {
-  return new Map([...world.fleet].map(([lane, host]) => [lane, contractHost(host, world)]));
+  return new Map([...world.fleet].map(([hostId, host]) => [hostId, contractHost(host, world)]));
 }
 
 function contractHost(host: Host, world: ContractWorld): Host {
@@ -85,13 +85,13 @@ async function* runHeld(host: Host, request: RunRequest, world: ContractWorld, s
   }
 }
 
-async function look(host: Host, actions: readonly Action[], { fleet, witness }: ContractWorld, signal: AbortSignal): Promise<View> {
+async function look(host: Host, actions: readonly Action[], { fleet, observer }: ContractWorld, signal: AbortSignal): Promise<View> {
   const probes = actions.flatMap((action) => [...kindOf(action).probes(), ...placed(action)]);
-  const through = fleet.get(witness);
-  if (through === undefined) throw new Error(`${witness} is not in the fleet`);
+  const through = fleet.get(observer);
+  if (through === undefined) throw new Error(`${observer} is not in the fleet`);
   const seen = await observeHost(host, probes, signal);
   const isAsked = actions.some((action) => action.kind === 'token-create' || asksCluster(action, seen));
-  return { host: seen, cluster: isAsked ? await readCluster(witness, through, signal) : unknown('no action of the step asks for it') };
+  return { host: seen, cluster: isAsked ? await readCluster(observer, through, signal) : unknown('no action of the step asks for it') };
 }
 
 /** kubewright does not read the places of secrets. */

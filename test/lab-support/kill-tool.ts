@@ -42,8 +42,8 @@ export async function timesStarted(machine: Machine, step: string): Promise<numb
 }
 
 /** How often a member with this peer address was added, according to the log of this etcd member. */
-export async function timesAdded(witness: Machine, joined: Machine): Promise<number> {
-  const lines = await readLines(witness, `cat /var/log/pods/kube-system_etcd-*/etcd/*.log | grep '"msg":"added member"' || true`);
+export async function timesAdded(observer: Machine, joined: Machine): Promise<number> {
+  const lines = await readLines(observer, `cat /var/log/pods/kube-system_etcd-*/etcd/*.log | grep '"msg":"added member"' || true`);
   return lines.filter((line) => line.includes(`https://${joined.address}:2380`)).length;
 }
 

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Fleet } from '../../src/app/look/observe-fleet.ts';
 import type { Host } from '../../src/hosts/host.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import type { HostBench } from '../protocol/host-bench.ts';
 import { program } from '../protocol/host-bench.ts';
 
@@ -55,7 +55,7 @@ export function fleetOf(bench: HostBench, host: Host, port = 2379): Fleet {
   const here = (script: string): string => script.replaceAll('/etc/kubernetes', kubernetesOf(bench)).replaceAll('127.0.0.1:2379', `127.0.0.1:${port}`);
   const read: Host['read'] = async (script, options) => (await host.read(here(script), options)).replaceAll(kubernetesOf(bench), '/etc/kubernetes');
   const moved: Host = { ...host, read, download: (script, options) => host.download(here(script), options) };
-  return new Map([[laneId('cp-1'), moved]]);
+  return new Map([[toHostId('cp-1'), moved]]);
 }
 
 const STATUS =

@@ -13,8 +13,8 @@ const RESET_DEADLINE_MS = 180_000;
 export interface Removal {
   readonly victim: Machine;
   /** A control plane that stays in the cluster. */
-  readonly witness: Machine;
-  /** Uses the witness. */
+  readonly observer: Machine;
+  /** Uses the observer. */
   readonly operator: OperatorKubectl;
 }
 
@@ -22,10 +22,10 @@ export interface Removal {
  * Removes a control plane as a careful person does, with kubectl, etcdctl and kubeadm. Drains the node, stops its API server properly, removes its member from
  * etcd, resets the host, deletes the Node object and cuts the power.
  */
-export async function removeControlPlane({ victim, witness, operator }: Removal): Promise<void> {
+export async function removeControlPlane({ victim, observer, operator }: Removal): Promise<void> {
   await kubectl(operator, 'drain', victim.name, '--ignore-daemonsets', '--delete-emptydir-data', '--timeout=120s');
   await stopApiServer(victim);
-  await removeMember(victim, witness);
+  await removeMember(victim, observer);
   // Skips the phase for etcd. Without a manifest of the API server, kubeadm takes this node for a worker and would not remove the member. The member is gone already, so its
   // data may be deleted.
   await read(victim, 'kubeadm reset --force --skip-phases=remove-etcd-member && rm -rf /var/lib/etcd/member', { deadlineMs: RESET_DEADLINE_MS });
@@ -42,9 +42,9 @@ async function stopApiServer(victim: Machine): Promise<void> {
 }
 
 /** If the member is the leader, it hands over first. */
-async function removeMember(victim: Machine, witness: Machine): Promise<void> {
-  const members = await etcdMembers(witness);
+async function removeMember(victim: Machine, observer: Machine): Promise<void> {
+  const members = await etcdMembers(observer);
   const idOf = ({ name }: Machine): string => BigInt(members.find((member) => member.name === name)!.id).toString(16);
-  await tryEtcdctl(victim, `move-leader ${idOf(witness)}`);
-  await etcdctl(witness, `member remove ${idOf(victim)}`);
+  await tryEtcdctl(victim, `move-leader ${idOf(observer)}`);
+  await etcdctl(observer, `member remove ${idOf(victim)}`);
 }

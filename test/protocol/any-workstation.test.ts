@@ -70,10 +70,13 @@ async function architecturesOn(world: SimWorld, node: string, folder: string): P
   const { images } = machine.facts;
   const published = new Map([...server.files].map(([path, bytes]) => [sha256(bytes), { path, text: Buffer.from(bytes).toString() }]));
   const entries = join(folder, 'cache/entries');
-  const cached = await Promise.all((await readdir(entries, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')));
+  const cached = await Promise.all(
+    (await readdir(entries, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')),
+  );
   // A program from an archive has the archive's name in its text.
   const originOf = (digest: string): string => published.get(digest)?.path ?? cached.find((text) => sha256(text) === digest) ?? '';
-  const jsonOf = (digest: string) => JSON.parse(published.get(digest.replace('sha256:', ''))?.text ?? '{}') as { readonly config: { readonly digest: string }; readonly architecture: string };
+  const jsonOf = (digest: string) =>
+    JSON.parse(published.get(digest.replace('sha256:', ''))?.text ?? '{}') as { readonly config: { readonly digest: string }; readonly architecture: string };
   return {
     programs: [...new Set([...machine.store].map((digest) => /amd64|arm64/.exec(originOf(digest))?.[0] ?? 'unknown'))],
     images: [...new Set(Object.values(images.state === 'known' ? images.value : {}).map((digest) => jsonOf(jsonOf(digest).config.digest).architecture))],

@@ -4,13 +4,14 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { PREVIEW } from '../../src/app/flow/purpose.ts';
 import type { Fleet } from '../../src/app/look/observe-fleet.ts';
 import { observeSettled } from '../../src/app/look/observe-settled.ts';
 import { observeStatus } from '../../src/app/look/observe-status.ts';
 import { encoded, recorded } from '../../src/facts/testing/recorded-answers.ts';
 import type { Host, HostTarget } from '../../src/hosts/host.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { quote } from '../../src/shell/quote.ts';
 import { limit } from '../../src/shell/time-limit.ts';
 import { collect, containing, linesOf, request, startHostBench } from './host-bench.ts';
@@ -32,7 +33,7 @@ async function workers(trouble: LoginPart | Partial<HostTarget>): Promise<{ read
   const opened = openSshHosts(targets, { signal: new AbortController().signal, layout: quick.layout, connectSeconds: 5 });
   const asWorker = (host: Host): Host => ({ ...host, read: (_script, options) => host.read(`printf %s ${quote(encoded(recorded('worker')))}`, options) });
   return {
-    fleet: new Map([...opened.hosts].map(([name, host]) => [laneId(name), asWorker(host)])),
+    fleet: new Map([...opened.hosts].map(([name, host]) => [toHostId(name), asWorker(host)])),
     [Symbol.asyncDispose]: async () => {
       await opened[Symbol.asyncDispose]();
       await Promise.all([quick.close(), slow.close()]);
@@ -60,7 +61,7 @@ describe.concurrent('the look of plan, apply --check and verify', { timeout: TES
   test.for(PARTS)('waits for a node whose %s takes 10 s, and names it', async (part, { expect }) => {
     await using machines = await workers(part);
     const lines: string[] = [];
-    const { hosts } = await observeSettled([], { fleet: machines.fleet, controlPlanes: [], signal, onProgress: (line) => lines.push(line) });
+    const { hosts } = await observeSettled([], { purpose: PREVIEW, fleet: machines.fleet, controlPlanes: [], signal, onProgress: (line) => lines.push(line) });
     expect(hosts).toMatchObject({ 'w-1': { state: 'known' }, 'w-2': { state: 'known' } });
     expect(lines[0]).toMatch(/^waiting for (w-1, )?w-2 \(4 s so far\)$/);
   });
@@ -69,9 +70,9 @@ describe.concurrent('the look of plan, apply --check and verify', { timeout: TES
     using dead = await deadPort();
     await using machines = await workers({ port: dead.port });
     const beganMs = performance.now();
-    const { hosts } = await observeSettled([], { fleet: machines.fleet, controlPlanes: [], signal, onProgress: () => undefined });
+    const { hosts } = await observeSettled([], { purpose: PREVIEW, fleet: machines.fleet, controlPlanes: [], signal, onProgress: () => undefined });
     expect(performance.now() - beganMs).toBeLessThan(15_000);
-    expect(hosts[laneId('w-2')]).toMatchObject({ state: 'unreachable', why: containing('did not answer in time'), advice: containing('to test the login: ssh ') });
+    expect(hosts[toHostId('w-2')]).toMatchObject({ state: 'unreachable', why: containing('did not answer in time'), advice: containing('to test the login: ssh ') });
   });
 });
 
@@ -81,14 +82,14 @@ describe.concurrent('status', { timeout: TEST_MS }, () => {
     const beganMs = performance.now();
     const { hosts } = await observeStatus({ fleet: machines.fleet, controlPlanes: [], probes: () => [], signal });
     expect(performance.now() - beganMs).toBeLessThan(10_000);
-    expect(hosts[laneId('w-2')]).toEqual({ state: 'unknown', code: 'slow', why: 'it is connected, but slow: no answer within 8 s' });
+    expect(hosts[toHostId('w-2')]).toEqual({ state: 'unknown', code: 'slow', why: 'it is connected, but slow: no answer within 8 s' });
   });
 
   test('does not call a node slow that is off', async ({ expect }) => {
     using dead = await deadPort();
     await using machines = await workers({ port: dead.port });
     const { hosts } = await observeStatus({ fleet: machines.fleet, controlPlanes: [], probes: () => [], signal });
-    expect(hosts[laneId('w-2')]).toMatchObject({ state: 'unreachable' });
+    expect(hosts[toHostId('w-2')]).toMatchObject({ state: 'unreachable' });
   });
 });
 

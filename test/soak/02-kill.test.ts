@@ -63,7 +63,7 @@ describe('the tool is killed', () => {
   it('init ran once in the whole cluster, each join once, and each member was added once', async () => {
     expect(await starts(({ name }) => `${name}/init`)).toBe(1);
     expect(await starts(({ name }) => `${name}/join`)).toBe(controlPlanes.length - 1);
-    const added = await askEach(controlPlanes, async (joined) => Math.max(...(await Promise.all(controlPlanes.map((witness) => timesAdded(witness, joined))))));
+    const added = await askEach(controlPlanes, async (joined) => Math.max(...(await Promise.all(controlPlanes.map((observer) => timesAdded(observer, joined))))));
     // The first member was not added to an existing cluster.
     expect([...added.values()].toSorted((a, b) => a - b).slice(1)).toEqual(controlPlanes.slice(1).map(() => 1));
     expect(new Set((await askEach(controlPlanes, authorityOf)).values())).toEqual(new Set([authority]));

@@ -5,7 +5,7 @@ import type { Remaining } from '../lab-support/attempts.ts';
 import { auditedFrom, errorsOf, findingsOf } from '../lab-support/audit.ts';
 import type { Audited } from '../lab-support/audit.ts';
 import { nodesOf } from '../lab-support/cluster-objects.ts';
-import { mendedTests } from '../lab-support/kubeadm/repaired-tests.ts';
+import { repairedTests } from '../lab-support/kubeadm/repaired-tests.ts';
 import { STORY_LAB } from '../lab-support/kubeadm/story-lab.ts';
 import { nameInPods, successesFor } from '../lab-support/kubeadm/story-tests.ts';
 import { awaitWell, beginStory } from '../lab-support/kubeadm/story.ts';
@@ -70,7 +70,7 @@ describe("a cluster of kubeadm's whose endpoint is its first control plane", () 
 
     beforeAll(async () => {
       remaining = await awaitWell(story, story.others);
-      await removeControlPlane({ victim: story.first, witness: story.witness, operator: story.operator });
+      await removeControlPlane({ victim: story.first, observer: story.observer, operator: story.operator });
       await offerName(story.operator, AFTERWARDS);
     });
 
@@ -94,7 +94,7 @@ describe("a cluster of kubeadm's whose endpoint is its first control plane", () 
   });
 
   describe('with the fix', () => {
-    mendedTests({
+    repairedTests({
       storyOf: () => story,
       codes: CODES,
       more: () => {

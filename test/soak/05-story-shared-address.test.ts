@@ -8,7 +8,7 @@ import { podsOf } from '../lab-support/cluster-objects.ts';
 import type { SeenPod } from '../lab-support/cluster-objects.ts';
 import { isOfSomebody, requestsSince } from '../lab-support/kubeadm/api-audit-log.ts';
 import type { ApiRequest } from '../lab-support/kubeadm/api-audit-log.ts';
-import { mendedTests } from '../lab-support/kubeadm/repaired-tests.ts';
+import { repairedTests } from '../lab-support/kubeadm/repaired-tests.ts';
 import { STORY_LAB } from '../lab-support/kubeadm/story-lab.ts';
 import { nameInPods, successesFor } from '../lab-support/kubeadm/story-tests.ts';
 import { advertised, apiEndpoints, awaitWell, beginStory } from '../lab-support/kubeadm/story.ts';
@@ -63,7 +63,7 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
     });
 
     it.each(runnableLines(STORY_PAGE).flatMap(({ line }) => (line.startsWith('kubectl ') ? [line] : [])))('the page of the story shows it: %s', async (line) => {
-      const shown = await read(story.witness, `export KUBECONFIG=/etc/kubernetes/admin.conf\n${line}`);
+      const shown = await read(story.observer, `export KUBECONFIG=/etc/kubernetes/admin.conf\n${line}`);
       expect(shown).toContain(story.first.address);
       // The annotation contains the node's own address, but the process uses another one.
       for (const { address } of story.others) expect(shown.replaceAll(/advertise-address.endpoint: .*/g, '')).not.toContain(address);
@@ -97,7 +97,7 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
 
     beforeAll(async () => {
       remaining = await awaitWell(story, story.others);
-      await removeControlPlane({ victim: story.first, witness: story.witness, operator: story.operator });
+      await removeControlPlane({ victim: story.first, observer: story.observer, operator: story.operator });
       knownBefore = (await podsNamed('coredns-')).map(({ name }) => name);
       await offerName(story.operator, AFTERWARDS);
     });
@@ -124,7 +124,7 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
   });
 
   describe('with the fix', () => {
-    mendedTests({
+    repairedTests({
       storyOf: () => story,
       codes: [CODE],
       more: () => {

@@ -8,7 +8,7 @@ import { applyCluster } from '../../src/app/run/apply-cluster.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { openFleet } from '../../src/app/look/open-fleet.ts';
 import { planCluster } from '../../src/app/deploy/plan-cluster.ts';
-import { laneId } from '../../src/plan/plan.ts';
+import { toHostId } from '../../src/plan/plan.ts';
 import { goal } from '../../src/planners/board/step-types.ts';
 import { ContractRecord, contractFleet } from '../lab-support/contract-host.ts';
 import { KINDS_ELSEWHERE } from '../lab-support/contract-kinds.ts';
@@ -21,7 +21,7 @@ import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-suppo
 import type { Machine } from '../lab-support/test-lab.ts';
 import { PREVIEW } from '../../src/app/flow/purpose.ts';
 
-const WITNESS = 'cp-1';
+const MEMBER_STATE = 'cp-1';
 const never = new AbortController().signal;
 /** Labels and taints of the worker, for the kind that sets them. */
 const SETTINGS = { 'w-1': { labels: { disk: 'fast' }, taints: ['example.com/dedicated=tests:PreferNoSchedule'] } };
@@ -41,7 +41,7 @@ async function applyHeld(clusterFile: string, record: ContractRecord): Promise<O
   const loaded = await readClusterFile(clusterFile);
   await using open = openFleet(loaded.cluster, { signal: never });
   const planned = await planCluster(loaded, { fleet: open.fleet, signal: never, onProgress: () => undefined, purpose: PREVIEW });
-  const fleet = contractFleet({ fleet: open.fleet, witness: laneId(WITNESS), steps: planned.plan.steps, record });
+  const fleet = contractFleet({ fleet: open.fleet, observer: toHostId(MEMBER_STATE), steps: planned.plan.steps, record });
   const { exitCode, failed } = await applyCluster({ ...planned, fleet }, { fleet, signal: never, emit: () => undefined, onWarning: () => undefined });
   return {
     exitCode,
@@ -56,7 +56,7 @@ async function actHeld(clusterFile: string, on: string, action: Action, record: 
   const { cluster } = await readClusterFile(clusterFile);
   await using open = openFleet(cluster, { signal: never });
   const step = { id: `${on}/${action.kind}`, actions: [goal(action)] };
-  const host = contractFleet({ fleet: open.fleet, witness: laneId(WITNESS), steps: [step], record }).get(laneId(on))!;
+  const host = contractFleet({ fleet: open.fleet, observer: toHostId(MEMBER_STATE), steps: [step], record }).get(toHostId(on))!;
   const fence = { runId: randomUUID(), token: Number.MAX_SAFE_INTEGER };
   for await (const event of host.run({ fence, stepId: step.id, script: compileActions(step.actions).script, inputs: new Map(), mode: 'detached', deadlineMs: 60_000 }, never)) {
     if (event.type === 'exited') return event.exitCode;
@@ -84,10 +84,10 @@ describe('every kind of action leaves what it predicts', () => {
 
   it('in the repair of a join that died, and the join that follows', async () => {
     machines = await raiseLab({ ...CONTRACT_LAB, controlPlanes: CONTRACT_LAB.controlPlanes + 1 });
-    const witness = machines.find(({ name }) => name === WITNESS)!;
+    const observer = machines.find(({ name }) => name === MEMBER_STATE)!;
     const joining = machines.find(({ name }) => name === 'cp-2')!;
     await writeClusterFile(CONTRACT_LAB.name, clusterFile, SETTINGS);
-    await leaveHalfJoined(joining, witness);
+    await leaveHalfJoined(joining, observer);
     expect(await applyHeld(clusterFile, record)).toEqual(ALL_WELL);
   });
 

@@ -68,7 +68,7 @@ describe('ordinary damage', () => {
     return { ...(JSON.parse(stdout) as Report), seconds };
   };
   const until = (name: string, what: string): Promise<string> => on(name, `n=0; until ${what}; do n=$((n + 1)); [ $n -lt 90 ] || exit 1; sleep 1; done`);
-  const expectMended = async (): Promise<void> => {
+  const expectRepaired = async (): Promise<void> => {
     const { exitCode, stdout, stderr } = await run('apply', '--yes', '--source', 'go');
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr.slice(-3000)}`).toBe(0);
     const { findings, unknown } = await reported('verify');
@@ -90,12 +90,12 @@ describe('ordinary damage', () => {
     await on('cp-1', `${KUBECTL} -n kube-system delete deployment coredns`);
     const { findings } = await reported('verify');
     expect(findings.map(({ code, title }) => [code, title])).toEqual([['addon-missing', 'CoreDNS is missing']]);
-    await expectMended();
+    await expectRepaired();
   });
 
   it('a Node object and a manifest deleted: the node registers again, and its pods reach the others', async () => {
     await on('cp-1', `${KUBECTL} delete node w-1; mv /etc/kubernetes/manifests/kube-scheduler.yaml /root/`);
-    await expectMended();
+    await expectRepaired();
     expect(await on('cp-1', `ls /etc/kubernetes/manifests`)).toContain('kube-scheduler.yaml');
   });
 
@@ -118,7 +118,7 @@ describe('ordinary damage', () => {
     expect(findings.map(({ title }) => title)).toEqual(['containerd does not run on w-2']);
     expect(unknown).toEqual([]);
     expect(seconds).toBeLessThan(SOON_SECONDS);
-    await expectMended();
+    await expectRepaired();
   });
 
   it('a webhook without a service: named by audit and verify, and no run begins that needs pods', async () => {
@@ -132,7 +132,7 @@ describe('ordinary damage', () => {
     expect(refused.exitCode, refused.stderr).toBe(5);
     expect(refused.stderr).toContain('pods.example.com');
     await on('cp-1', `${KUBECTL} delete validatingwebhookconfiguration left-behind`);
-    await expectMended();
+    await expectRepaired();
   });
 
   it('a worker that shuts down: services stop sending requests to its pods before these end', async () => {

@@ -55,7 +55,7 @@ describe('the nodes of a running cluster', () => {
   let machines: readonly Machine[];
   /** The leader of etcd after the deployment, and another control plane. */
   let dead: Machine;
-  let witness: Machine;
+  let observer: Machine;
 
   const edit = async (change: (nodes: readonly Node[]) => readonly Node[], settings: object = {}): Promise<void> => {
     const whole = parse(await readFile(file, 'utf8')) as { readonly spec: { readonly nodes: readonly Node[] } };
@@ -63,7 +63,7 @@ describe('the nodes of a running cluster', () => {
   };
   const editNode = (name: string, fields: object): Promise<void> => edit((nodes) => nodes.map((node) => (node.name === name ? { ...node, ...fields } : node)));
   const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
-  const nodeNames = async (): Promise<readonly string[]> => (await read(witness, `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.name}'`)).trim().split(' ');
+  const nodeNames = async (): Promise<readonly string[]> => (await read(observer, `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.name}'`)).trim().split(' ');
 
   beforeAll(async () => {
     await clearLab(LAB);
@@ -74,7 +74,7 @@ describe('the nodes of a running cluster', () => {
     const status = await etcdctl(named('cp-1'), 'endpoint status --cluster -w fields');
     const leaders = new Set([...status.matchAll(/"Leader" : (\d+)/g)].map(([, id]) => id));
     dead = named((await etcdMembers(named('cp-1'))).find(({ id }) => leaders.has(id))!.name);
-    witness = machines.find((machine) => machine.role === 'control-plane' && machine !== dead)!;
+    observer = machines.find((machine) => machine.role === 'control-plane' && machine !== dead)!;
   });
 
   afterAll(async () => clearLab(LAB));
@@ -91,7 +91,7 @@ describe('the nodes of a running cluster', () => {
       const untilMs = Date.now() + WATCHED_MS;
       const round = async (): Promise<true | undefined> => {
         seen.push(...(await Promise.all(others().map(answersFor))).flat());
-        seen.push(`endpoints ${(await read(witness, endpoints)).trim().split(' ').toSorted().join(' ')}`);
+        seen.push(`endpoints ${(await read(observer, endpoints)).trim().split(' ').toSorted().join(' ')}`);
         return Date.now() >= untilMs || undefined;
       };
       await pollUntil(round, { what: 'the end of the requests', deadlineMs: WITHIN_MS, everyMs: EVERY_MS });
@@ -132,12 +132,12 @@ describe('the nodes of a running cluster', () => {
       const { exitCode, stderr } = await kubewright(['apply', '-f', file, '--yes']);
       expect.soft({ exitCode, stderr }).toEqual({ exitCode: 5, stderr: expect.stringContaining(`--dead ${dead.name}`) });
       const isLost = async (): Promise<true | undefined> => {
-        const { stdout } = await ask(witness, `${KUBECTL} get node ${dead.name} -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`);
+        const { stdout } = await ask(observer, `${KUBECTL} get node ${dead.name} -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`);
         return stdout === 'Unknown' ? true : undefined;
       };
       await pollUntil(isLost, { what: `${dead.name} to be lost`, deadlineMs: WITHIN_MS, everyMs: EVERY_MS });
       expect(await changeVerified(file, ['apply', '--dead', dead.name])).toEqual([]);
-      expect((await etcdMembers(witness)).map(({ name }) => name)).not.toContain(dead.name);
+      expect((await etcdMembers(observer)).map(({ name }) => name)).not.toContain(dead.name);
       expect(await nodeNames()).not.toContain(dead.name);
     });
 
@@ -171,14 +171,14 @@ describe('the nodes of a running cluster', () => {
     await editNode('w-1', { name: 'renamed' });
     await editNode(SPARE, { role: 'control-plane' });
     expect(await changeVerified(file, ['apply', '--allow', 'rejoin=w-1', '--allow', `rejoin=${SPARE}`], [{ after: /\/drain$/, withinMs: 40_000 }])).toEqual([]);
-    expect((await etcdMembers(witness)).map(({ name }) => name)).toContain(SPARE);
+    expect((await etcdMembers(observer)).map(({ name }) => name)).toContain(SPARE);
     expect((await nodeNames()).filter((name) => !name.startsWith('cp-'))).toEqual(['renamed', SPARE]);
   });
 
   it('a flag and a setting of kubelets change, although a run is killed', async () => {
     await edit((nodes) => nodes, { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': '60' } } }, kubelet: { config: { maxPods: 150 } } });
     expect(await changeVerified(file, ['apply'], [{ after: /\/(kube-scheduler|kubelet)$/, withinMs: 15_000 }])).toEqual([]);
-    expect((await argumentsOf(witness, 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
+    expect((await argumentsOf(observer, 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
     expect(await read(named('w-1'), 'cat /var/lib/kubelet/config.yaml')).toContain('maxPods: 150');
   });
 });

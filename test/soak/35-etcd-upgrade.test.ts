@@ -87,9 +87,9 @@ async function healthy(members: readonly Member[]): Promise<void> {
 }
 
 /** etcd accepts a change only if all members have been connected for 5 seconds. */
-async function change(witness: Member, ...words: readonly string[]): Promise<void> {
+async function change(observer: Member, ...words: readonly string[]): Promise<void> {
   const isDone = (): Promise<true | undefined> =>
-    ctl(witness, 'member', ...words).then(
+    ctl(observer, 'member', ...words).then(
       () => true,
       () => undefined,
     );
@@ -113,11 +113,11 @@ it('no member that was replaced comes back when etcd gets its next minor version
 
   for (const [index, next] of made(1).entries()) {
     const old = members[index]!;
-    const witness = members[(index + 1) % 3]!;
-    const id = (await listOf(witness)).find((line) => line.includes(old.peer))!.split(',')[0]!;
-    await change(witness, 'remove', id);
+    const observer = members[(index + 1) % 3]!;
+    const id = (await listOf(observer)).find((line) => line.includes(old.peer))!.split(',')[0]!;
+    await change(observer, 'remove', id);
     await stop(old);
-    await change(witness, 'add', next.name, `--peer-urls=${next.peer}`);
+    await change(observer, 'add', next.name, `--peer-urls=${next.peer}`);
     members[index] = next;
     start(programs.old, next, members, 'existing');
     await healthy(members);

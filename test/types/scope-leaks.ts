@@ -18,7 +18,7 @@ import type { Slot } from '../../src/plan/plan.ts';
 import type { ApiUpstream } from '../../src/planners/files/api-proxy.ts';
 import { hostsText } from '../../src/planners/files/system.ts';
 import type { FlagEdit } from '../../src/planners/repair/manifest-edit.ts';
-import type { Scene } from '../../src/planners/deploy/planning.ts';
+import type { Planning } from '../../src/planners/deploy/planning.ts';
 import type { OwnServer } from '../../src/planners/board/step-types.ts';
 import type { AuditView } from '../../src/rules/audit/audit-view.ts';
 import { passForeign } from '../../src/rules/audit/pass-foreign.ts';
@@ -373,7 +373,7 @@ export const leak71: ApiUpstream['address'] | undefined = host;
 
 // leak: the text of a file as the CA of other nodes
 // @ts-expect-error
-export const leak72: Scene['ca'] = reportedFile.text;
+export const leak72: Planning['ca'] = reportedFile.text;
 
 // leak: a reported name in the hosts file of other nodes
 // @ts-expect-error

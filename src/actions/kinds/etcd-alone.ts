@@ -2,7 +2,7 @@ import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { ownEtcdKey } from '../../facts/keys.ts';
 import { ETCD_DATA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { STILL_CONTROL_PLANE } from '../../shell/still-control-plane.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -104,7 +104,7 @@ function clusterAfter(node: string, others: readonly string[]): ClusterFacts {
     ...{ name, isReady: false, isControlPlane: true, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' },
   }));
   return {
-    ...{ via: laneId(node), uid: '', version: '', nodes: Object.fromEntries(nodes.map((each) => [each.name, each])), configMaps: {}, apiEndpoints: [], workloads: {} },
+    ...{ via: toHostId(node), uid: '', version: '', nodes: Object.fromEntries(nodes.map((each) => [each.name, each])), configMaps: {}, apiEndpoints: [], workloads: {} },
     ...{ bootstrapTokens: [], ...membersAfter(node) },
   };
 }

@@ -19,7 +19,7 @@ import {
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Content } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
@@ -119,7 +119,7 @@ const workload = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, po
 /** The cluster that init creates, with the facts that later steps read. */
 function initialCluster(node: string): ClusterFacts {
   const empty: ClusterFacts = {
-    via: laneId(node),
+    via: toHostId(node),
     uid: STARTED_LATER,
     version: STARTED_LATER,
     nodes: {},

@@ -2,6 +2,7 @@ import { hostOfServer } from '../../facts/machine/addresses.ts';
 import { kubeconfigKey } from '../../facts/keys.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -39,10 +40,10 @@ const IS_WELL = `is_well() { timeout ${limit(TRY_SECONDS)} bash -c 'exec 3<>"/de
  */
 function restartShell(reader: KubeconfigReader | undefined): readonly string[] {
   if (reader === undefined) return [];
-  return [LIVES, IS_WELL, ...restartOf(reader)];
+  return [LIVES, IS_WELL, ...readerRestart(reader)];
 }
 
-function restartOf(reader: KubeconfigReader): readonly string[] {
+function readerRestart(reader: KubeconfigReader): readonly string[] {
   if ('unit' in reader)
     return [
       `main_pid() { ${command('systemctl', 'show', '-p', 'MainPID', '--value', reader.unit)}; }`,

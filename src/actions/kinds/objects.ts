@@ -16,7 +16,7 @@ export interface ObjectsAction {
   readonly title: string;
   readonly objects: TextRef;
   /** `namespace/Kind/name` of the workload that has the annotation, or `namespace/ConfigMap/name`, which has the digest as an entry. */
-  readonly witness: string;
+  readonly digestHolder: string;
   readonly digest: string;
   /** Objects that somebody has changed or deleted since, as `kind/name`. */
   readonly changed?: readonly string[];
@@ -25,21 +25,21 @@ export interface ObjectsAction {
 /** Entry of a ConfigMap that holds the digest. */
 export const APPLIED_DIGEST_ENTRY = 'digest';
 
-/** `namespace/name` of a witness that is a ConfigMap. */
-function configMapOf(witness: string): string | undefined {
-  return witness.includes('/ConfigMap/') ? witness.replace('/ConfigMap/', '/') : undefined;
+/** `namespace/name` of a holder of a digest that is a ConfigMap. */
+function configMapOf(digestHolder: string): string | undefined {
+  return digestHolder.includes('/ConfigMap/') ? digestHolder.replace('/ConfigMap/', '/') : undefined;
 }
 
-function appliedDigest({ workloads, configMaps }: ClusterFacts, witness: string): string | undefined {
-  const map = configMapOf(witness);
-  return map === undefined ? workloads[witness]?.annotations[APPLIED_ANNOTATION] : configMaps[map]?.[APPLIED_DIGEST_ENTRY];
+function appliedDigest({ workloads, configMaps }: ClusterFacts, digestHolder: string): string | undefined {
+  const map = configMapOf(digestHolder);
+  return map === undefined ? workloads[digestHolder]?.annotations[APPLIED_ANNOTATION] : configMaps[map]?.[APPLIED_DIGEST_ENTRY];
 }
 
-/** The digest that was last applied with this witness. */
-export const appliedKey = (witness: string) =>
+/** The digest that was last applied with this object. */
+export const appliedKey = (digestHolder: string) =>
   clusterKey(
-    `applied ${witness}`,
-    (cluster) => appliedDigest(cluster, witness),
+    `applied ${digestHolder}`,
+    (cluster) => appliedDigest(cluster, digestHolder),
     (value) => value ?? 'not applied',
   );
 
@@ -52,8 +52,8 @@ export const objectsKind: Kind<ObjectsAction> = {
     file: { path: `${title}.yaml`, mode: '0600', owner: 'root:root', content: [content] },
   }),
   probes: () => [],
-  progress: ({ witness, digest, changed = [] }, reading) => {
-    const fact = reading.read(appliedKey(witness));
+  progress: ({ digestHolder, digest, changed = [] }, reading) => {
+    const fact = reading.read(appliedKey(digestHolder));
     if (fact.state !== 'known') return 'unknown';
     const isChanged =
       changed.length > 0 && reading.read(clusterKey(`${changed.join(', ')} changed`, ({ objects: seen }) => changed.some((name) => seen?.[name] !== undefined), String));
@@ -64,13 +64,13 @@ export const objectsKind: Kind<ObjectsAction> = {
     inputs: [content],
   }),
   startsPods: true,
-  predict: ({ witness, digest, changed = [] }, view) =>
+  predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
       // Removes the changed objects from the facts. Their new state is known only after the next look.
       const left = seen && changed.length > 0 ? { objects: Object.fromEntries(Object.entries(seen).filter(([name]) => !changed.includes(name))) } : {};
-      const map = configMapOf(witness);
+      const map = configMapOf(digestHolder);
       if (map !== undefined) return { ...left, configMaps: { ...configMaps, [map]: { ...configMaps[map], [APPLIED_DIGEST_ENTRY]: foreign(digest) } } };
-      const now = workloads[witness] ?? EMPTY;
-      return { ...left, workloads: { ...workloads, [witness]: { ...now, isRolledOut: false, annotations: { ...now.annotations, [APPLIED_ANNOTATION]: digest } } } };
+      const now = workloads[digestHolder] ?? EMPTY;
+      return { ...left, workloads: { ...workloads, [digestHolder]: { ...now, isRolledOut: false, annotations: { ...now.annotations, [APPLIED_ANNOTATION]: digest } } } };
     }),
 };

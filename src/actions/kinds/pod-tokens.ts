@@ -41,13 +41,13 @@ are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then
   ${[
     command('command', 'kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 30), 'get', 'pods', '-A'),
-    command(`--field-selector=spec.nodeName=${node}`, '-o', LIVING_PODS),
-  ].join(' ')} > "$KW_IN/living"
-  names=$(grep -F -f "$KW_IN/late" "$KW_IN/living" | cut -d' ' -f2 | tr '\\n' ' ')
+    command(`--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS),
+  ].join(' ')} > "$KW_IN/running"
+  names=$(grep -F -f "$KW_IN/late" "$KW_IN/running" | cut -d' ' -f2 | tr '\\n' ' ')
   [ -z "$names" ] || { printf 'the kubelet gave these pods no new tokens. Delete or restart them, then run the command again: %s\\n' "$names"; exit 1; }
 fi`.trim();
 
-const LIVING_PODS = 'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} {{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}';
+const RUNNING_PODS = 'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} {{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}';
 
 const isOld = (keys: readonly string[]): string => (keys.length === 0 ? 'is_old() { return 1; }' : `is_old() { case $1 in ${keys.map(quote).join('|')}) ;; *) return 1 ;; esac; }`);
 

@@ -8,7 +8,7 @@ import { memberFact, nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import { recordOf } from '../../facts/node-record.ts';
 import { readThrough, recordBasis } from '../../plan/basis.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId, slotId } from '../../plan/plan.ts';
+import { toHostId, slotId } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
 import type { Progress } from '../kind.ts';
 import { kindOf } from '../kinds.ts';
@@ -16,7 +16,7 @@ import { kindOf } from '../kinds.ts';
 const bare = bareHost('cp-1');
 const host = (facts: Partial<HostFacts>): View => ({ host: known({ ...bare, ...facts }), cluster: unknown('no API server answered') });
 const emptyCluster: ClusterFacts = {
-  via: laneId('cp-1'),
+  via: toHostId('cp-1'),
   uid: 'u',
   version: 'v1.36.3',
   nodes: {},
@@ -178,7 +178,7 @@ rows(
   ['not there', cluster({}), 'absent'],
   ['rolling', cluster({ workloads: { 'n/D/x': { ...workload, isRolledOut: false } } }), 'absent'],
 );
-const objects: Action = { kind: 'objects', title: 'x', objects: { text: 't' }, witness: 'n/D/x', digest: 'd1' };
+const objects: Action = { kind: 'objects', title: 'x', objects: { text: 't' }, digestHolder: 'n/D/x', digest: 'd1' };
 rows(
   objects,
   ['applied', cluster({ workloads: { 'n/D/x': workload } }), 'done'],

@@ -61,9 +61,9 @@ describe('new tokens for pods', () => {
   it.each([
     ['names a pod that got none', `${POD} shop/web-1\n66666666-2222-3333-4444-555555555555 shop/other`, 1, 'run the command again: shop/web-1'],
     ['ignores a pod that is ending', '', 0, 'timed out waiting for: new tokens for all pods'],
-  ])('%s', (_what, living, exitCode, words) => {
+  ])('%s', (_what, running, exitCode, words) => {
     give('token', tokenOf('o1d-_key'));
-    root.standIn('kubectl', `printf '%s\\n' '${living}'`);
+    root.standIn('kubectl', `printf '%s\\n' '${running}'`);
     const ended = run(action);
     expect(ended.exitCode).toBe(exitCode);
     expect(ended.output.join('\n')).toContain(words);

@@ -136,7 +136,7 @@ describe('slots', () => {
     expect(second).not.toBe(first);
   });
 
-  it("a token of the living cluster is kubeadm's, without what it says besides", () => {
+  it("a token of the running cluster is kubeadm's, without what it says besides", () => {
     root.standIn('kubeadm', 'echo warning >&2; echo abcdef.0123456789abcdef');
     const run = root.run([means({ kind: 'token-create', slot: slot('join-token'), minutes: 30 })]);
     expect(provided(run)).toEqual({ 'join-token': 'abcdef.0123456789abcdef' });

@@ -127,7 +127,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'node-settings', node: 'w-1', labels: { disk: 'fast' }, taints: [{ key: 'dedicated', value: 'storage', effect: 'NoSchedule' }], dropLabels: ['old'], dropTaints: [] },
   { kind: 'node-stopped', units: ['kubelet.service', 'containerd.service'], items: [], others: ['moby/a1'] },
   { kind: 'nodes-ready', nodes: ['cp-1', 'w-1'], deadlineSeconds: 180 },
-  { kind: 'objects', title: 'flannel', objects: { text: 't1' }, witness: 'kube-flannel/DaemonSet/kube-flannel-ds', digest: 'd1' },
+  { kind: 'objects', title: 'flannel', objects: { text: 't1' }, digestHolder: 'kube-flannel/DaemonSet/kube-flannel-ds', digest: 'd1' },
   { kind: 'packages', manager: 'apt', names: ['haproxy', 'socat'], keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] },
   { kind: 'peer-certificate', node: 'cp-1', names: ['cp-1', '10.0.0.11'], temporary: ['10.0.0.81'], others: [] },
   { kind: 'peer-certificate', node: 'cp-1', names: ['cp-1', '10.0.0.81'], temporary: [], others: ['10.0.0.82'] },

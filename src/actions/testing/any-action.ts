@@ -230,7 +230,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   }),
   'daemon-pods-ready': fc.record({ node, workloads: fc.array(workload, { maxLength: 3 }), deadlineSeconds }),
   'nodes-ready': fc.record({ nodes: fc.subarray(['cp-1', 'cp-2', 'w-1'], { minLength: 1 }), deadlineSeconds }),
-  objects: fc.record({ title: word, objects: text, witness: workload, digest: fc.constantFrom('0123', '89ab') }),
+  objects: fc.record({ title: word, objects: text, digestHolder: workload, digest: fc.constantFrom('0123', '89ab') }),
   packages: fc.record({
     manager: fc.constantFrom('apt', 'dnf'),
     names: fc.subarray(['socat', 'haproxy'], { minLength: 1 }),

@@ -30,7 +30,7 @@ function refsOf(artifacts: ReadonlyMap<string, Artifact>, published: ReadonlyMap
  * References to artifacts that are not built yet, without digests and sizes. They are enough to decide what to ask the nodes and what kubewright must reject.
  * They are the same for all architectures. The steps of such a plan must not run.
  */
-export function foretoldArtifactRefs(release: Release, names: readonly ArtifactName[] = anyClusterArtifacts): ByArchitecture<ArtifactRefs> {
+export function predictedArtifactRefs(release: Release, names: readonly ArtifactName[] = anyClusterArtifacts): ByArchitecture<ArtifactRefs> {
   const refs: ArtifactRefs = new Map(
     names.map((name) => [name, { name, version: artifactVersion(release, name), sha256: '', sizeBytes: 0, fileName: artifactFileName(name), images: [] }]),
   );

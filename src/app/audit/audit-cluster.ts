@@ -89,8 +89,8 @@ export function reportOf({ findings, unknown }: RuleResult, { machines }: Pick<A
 export function explainRule(code: string): RuleJson | undefined {
   const rule = auditRules.find((candidate) => candidate.code === code);
   if (rule === undefined) return undefined;
-  const { severity, grades, title, why, fix, isMended = false } = rule;
-  return ruleJson({ code, severity, ...(grades !== undefined && { grades }), title, why, fix, isMended });
+  const { severity, grades, title, why, fix, isRepaired = false } = rule;
+  return ruleJson({ code, severity, ...(grades !== undefined && { grades }), title, why, fix, isRepaired });
 }
 
 export function ruleCodes(): readonly string[] {

@@ -6,8 +6,8 @@ import { addressesOfMachine, leadsOf, undialledAddresses } from '../../facts/aud
 import type { Host } from '../../hosts/host.ts';
 import { unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { AwaitedMachines } from '../look/awaited-machines.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
@@ -122,13 +122,13 @@ async function believed(first: Fact<ClusterView>, speakers: readonly Looked[], s
 function named(looked: readonly Looked[], cluster: Fact<ClusterView>, reach: AuditReach): Omit<AuditLook, 'doubts'> {
   const listed = reach.controlPlanes === undefined ? [] : reach.given.map(({ target }) => target.name);
   const machines = new Map<string, AuditedMachine>();
-  const fleet = new Map<LaneId, Host>();
+  const fleet = new Map<HostId, Host>();
   for (const each of looked) {
     const { host, facts } = each;
     const name = nameOf(each, cluster, listed);
     if (machines.get(name)?.facts.state === 'known') continue;
     machines.set(name, { name, address: host.target.address, facts });
-    fleet.set(laneId(name), host);
+    fleet.set(toHostId(name), host);
   }
   return { snapshot: { machines: [...machines.values()], cluster }, fleet };
 }

@@ -1,4 +1,4 @@
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostTarget } from '../../hosts/host.ts';
 import type { OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
 import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
@@ -38,7 +38,7 @@ export function openAuditHosts(hosts: readonly AuditHost[], { sudoPassword, ...a
 /** Opens all machines of a cluster file, and no others. The report lists other machines of the cluster as not inspected. */
 export function openAuditCluster(cluster: Cluster, { sudoPassword }: Pick<AuditAccess, 'sudoPassword'>, signal: AbortSignal): OpenAudit {
   const { reach, ...open } = openAudit(sshTargets(cluster), undefined, { signal, sudoPassword });
-  return { reach: { ...reach, controlPlanes: controlPlaneLanes(cluster.nodes) }, [Symbol.asyncDispose]: () => open[Symbol.asyncDispose]() };
+  return { reach: { ...reach, controlPlanes: controlPlaneIds(cluster.nodes) }, [Symbol.asyncDispose]: () => open[Symbol.asyncDispose]() };
 }
 
 function openAudit(targets: readonly HostTarget[], further: Omit<HostTarget, 'name' | 'address'> | undefined, options: OpenSshOptions): OpenAudit {

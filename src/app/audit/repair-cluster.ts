@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { KUBEADM, sharedValueAt } from '../../rules/audit/evidence/shared-documents.ts';
 import type { AuditView } from '../../rules/audit/audit-view.ts';
 import { auditView } from '../../rules/audit/audit-view.ts';
-import { laneOfMachine } from '../../planners/repair/repair-planning.ts';
+import { hostIdOfMachine } from '../../planners/repair/repair-planning.ts';
 import type { ByHand } from '../../planners/repair/repair-planning.ts';
 import { whyNoApi, planRepair, repairProbes } from '../../planners/repair/plan-repair.ts';
 import { auditFindings } from '../../rules/audit/audit-rules.ts';
@@ -44,12 +44,12 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   const now = new Date();
   const { snapshot: audited, fleet } = await lookAtCluster(request);
   const view = auditView(audited, now);
-  const chosen = toMend(auditFindings(audited, now), only);
+  const chosen = toRepair(auditFindings(audited, now), only);
   const { findings } = chosen;
   const cluster = nameOf(view);
   const journalName = cluster;
   sayWhatIsLeft(journalName, { purpose, onProgress });
-  const controlPlanes = view.controlPlanes.filter(({ facts }) => facts !== undefined).map(laneOfMachine);
+  const controlPlanes = view.controlPlanes.filter(({ facts }) => facts !== undefined).map(hostIdOfMachine);
   const snapshot = await observeSettled(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, purpose });
   const { plan, refused, byHand } = planRepair({ findings, view, snapshot });
   if (whyNoApi({ view, snapshot }) !== undefined && refused.length > 0)
@@ -70,7 +70,7 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
 }
 
 /** Notices are repaired only if the user asks for their codes. */
-function toMend({ findings, unknown }: RuleResult, only: readonly string[]): RuleResult {
+function toRepair({ findings, unknown }: RuleResult, only: readonly string[]): RuleResult {
   return only.length > 0 ? onlyOf({ findings, unknown }, only) : { findings: findings.filter(({ severity }) => severity !== 'notice'), unknown };
 }
 

@@ -7,7 +7,7 @@ import { backupJson, backupManifestJson } from '../../contract/backup.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { Download, Host } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../../shell/backup-shell.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -48,10 +48,10 @@ export interface BackupRequest {
  */
 export async function backUpCluster({ loaded, fleet, directory, recipients, signal, onProgress }: BackupRequest): Promise<BackupJson> {
   const remote = isS3Address(directory) ? s3PlaceOf(directory) : undefined;
-  const controlPlanes = loaded.cluster.nodes.flatMap(({ name, role }) => (role === 'control-plane' ? (fleet.get(laneId(name)) ?? []) : []));
+  const controlPlanes = loaded.cluster.nodes.flatMap(({ name, role }) => (role === 'control-plane' ? (fleet.get(toHostId(name)) ?? []) : []));
   const { members, silent } = await readMembers(controlPlanes, signal);
   const member = chooseMember(members, silent);
-  const host = fleet.get(laneId(member.node));
+  const host = fleet.get(toHostId(member.node));
   if (host === undefined) throw new Error(`${member.node} is not in the fleet`);
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);

@@ -1,7 +1,7 @@
 import { SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
 import type { SnapshotJson, SnapshotListJson } from '../../contract/backup.ts';
 import { snapshotListJson } from '../../contract/backup.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Host } from '../../hosts/host.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../shell/snapshot-shell.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -34,7 +34,7 @@ export async function snapshotsOn(host: Host, signal: AbortSignal): Promise<read
 
 /** Snapshots on all control planes, the oldest first. */
 export async function listSnapshots({ cluster }: LoadedCluster, fleet: Fleet, signal: AbortSignal): Promise<SnapshotListJson> {
-  const hosts = controlPlaneLanes(cluster.nodes).flatMap((lane) => fleet.get(lane) ?? []);
+  const hosts = controlPlaneIds(cluster.nodes).flatMap((hostId) => fleet.get(hostId) ?? []);
   const silent: string[] = [];
   const found = await Promise.all(
     hosts.map((host) =>

@@ -20,7 +20,7 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
 
 const SNAPSHOT = 'etcd-2026-01-31T120000Z';
 const OBJECT = 'demo-2026-01-31T120000Z-cp-1.tar.age';
-const WITNESS = '"kubernetes":"1.36.3","etcd":{"node":"cp-1","version":"3.6.8","clusterId":"a2","revision":6,"keys":5,"hash":7,"compactRevision":-1}';
+const MEMBER_STATE = '"kubernetes":"1.36.3","etcd":{"node":"cp-1","version":"3.6.8","clusterId":"a2","revision":6,"keys":5,"hash":7,"compactRevision":-1}';
 
 let store: S3Bench;
 let root: FakeRoot;
@@ -41,7 +41,7 @@ beforeEach(() => {
   writeKeys();
   writeSnapshot('db', 'keys of etcd');
   writeSnapshot('encryption.json', '{}');
-  writeSnapshot('seen', WITNESS);
+  writeSnapshot('seen', MEMBER_STATE);
   login();
 });
 afterEach(() => root.remove());
@@ -143,7 +143,7 @@ describe('a control plane', () => {
     for (const name of ['date', 'df']) root.standIn(name, `exec /usr/bin/${name} "$@"`);
     root.standIn('age', 'cat');
     login();
-    writeSnapshot('seen', WITNESS);
+    writeSnapshot('seen', MEMBER_STATE);
     writeKeys();
     expect(await upload()).toEqual({ exitCode: 0, said: '' });
     expect(left()).toEqual(['uploaded.json']);

@@ -71,8 +71,10 @@ export function checkUntil({ nodes }: Pick<Cluster, 'nodes'>, until: string | un
 /** Throws `usage` if `--allow` names a node that is not in the file. The user probably meant another one. */
 export function checkConsentedNodes({ nodes }: Pick<Cluster, 'nodes'>, allowed: readonly Consent[]): void {
   const names: readonly string[] = nodes.map(({ name }) => name);
-  const strange = allowed.find(({ node }) => node !== undefined && !names.includes(node));
-  if (strange === undefined) return;
+  const unexpected = allowed.find(({ node }) => node !== undefined && !names.includes(node));
+  if (unexpected === undefined) return;
   const more = names.length > SHOWN ? ` and ${names.length - SHOWN} more` : '';
-  throw new AppError('usage', `--allow ${wordsOfConsent(strange)} does not name a node of the cluster file`, { hint: `its nodes are ${names.slice(0, SHOWN).join(', ')}${more}` });
+  throw new AppError('usage', `--allow ${wordsOfConsent(unexpected)} does not name a node of the cluster file`, {
+    hint: `its nodes are ${names.slice(0, SHOWN).join(', ')}${more}`,
+  });
 }

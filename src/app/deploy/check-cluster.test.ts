@@ -4,7 +4,7 @@ import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { preflightText } from '../../facts/testing/recorded-preflight.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { checkCluster } from './check-cluster.ts';
 import type { Consent } from '../consents/consents.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
@@ -43,7 +43,7 @@ async function check(worker: { readonly swap?: number; readonly user?: number } 
       if (isWorker && worker instanceof AppError) throw worker;
       return answerOf(index + 1, node.address.openFor(node.name), isWorker && !(worker instanceof AppError) ? worker : {});
     });
-    return [laneId(node.name), host] as const;
+    return [toHostId(node.name), host] as const;
   });
   const context = { fleet: new Map(hosts), signal: new AbortController().signal, onProgress: () => undefined, consents: { allowed } };
   const { report, exitCode, next } = await checkCluster(loaded, context);

@@ -1,7 +1,7 @@
 import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { errorCodes, exitCodes } from '../../errors/codes.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
@@ -48,11 +48,14 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // A bundle can be checked now. Other sources would have to build or download first.
   if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
-  const snapshot = await observeSettled([...preflightProbes, { probe: 'machine' }, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)], {
-    ...context,
-    purpose: PREVIEW,
-    controlPlanes: controlPlaneLanes(loaded.cluster.nodes),
-  });
+  const snapshot = await observeSettled(
+    [...preflightProbes, { probe: 'machine' }, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)],
+    {
+      ...context,
+      purpose: PREVIEW,
+      controlPlanes: controlPlaneIds(loaded.cluster.nodes),
+    },
+  );
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);

@@ -53,7 +53,7 @@ export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed
     },
     verify: (planned) => {
       if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;
-      const looked = new Map([...fleet].filter(([lane]) => planned.fleet?.has(lane) !== false));
+      const looked = new Map([...fleet].filter(([hostId]) => planned.fleet?.has(hostId) !== false));
       return async (onCheck) => (await verbs.verifyApplied()).verifyApplied({ cluster: planned.loaded.cluster, fleet: looked, signal, onProgress: onCheck });
     },
     // With `until` or a reviewed plan, the user has allowed only one plan.

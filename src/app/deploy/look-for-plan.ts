@@ -1,5 +1,5 @@
 import { optionalArtifacts } from '../../artifacts/artifact.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { deployProbes, planDeploy } from '../../planners/deploy/plan-deploy.ts';
@@ -8,7 +8,7 @@ import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { publishedFor } from '../artifacts/artifact-source.ts';
-import { foretoldArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
+import { predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import { reinstalledOf } from '../consents/removal-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { concernedFleet } from '../look/concerned-fleet.ts';
@@ -50,7 +50,7 @@ export async function firstLook({ cluster, desired }: LoadedCluster, source: Art
     cluster,
     desired,
     // Old bundles lack the optional artifacts. Only the first look shows whether the cluster needs them.
-    artifacts: foretoldArtifactRefs(release, [...names, ...optionalArtifacts]),
+    artifacts: predictedArtifactRefs(release, [...names, ...optionalArtifacts]),
     release,
     isContent: judgeOf(secrets),
     dead: new Set(context.dead),
@@ -69,7 +69,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
-  const seen = await observeSettled(probes, { ...context, fleet: looked, controlPlanes: controlPlaneLanes(cluster.nodes) });
+  const seen = await observeSettled(probes, { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) });
   if (concernsOthers(before, seen, context)) return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);
   const { snapshot, restoration } = await restoring.judge(seen);

@@ -5,9 +5,9 @@ import type { Minor, Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
-import { artifactRefsOf, foretoldArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
+import { artifactRefsOf, predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -20,7 +20,7 @@ import { PREVIEW } from '../flow/purpose.ts';
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: digestOfCluster(demoCluster), warnings: [] };
 const made = new Map(
-  [...foretoldArtifactRefs(release).get('amd64')!].map(([name, ref]) => [
+  [...predictedArtifactRefs(release).get('amd64')!].map(([name, ref]) => [
     name,
     { ...ref, name: name as never, path: `/cache/${ref.fileName}`, sha256: `digest of ${name}`, sizeBytes: 7 },
   ]),
@@ -49,7 +49,7 @@ async function planOn(world: Readonly<Record<string, keyof typeof answers>>, mis
       log.push(`look at ${name}`);
       return answer(name);
     };
-    return [laneId(name), readingHost(name, read)] as const;
+    return [toHostId(name), readingHost(name, read)] as const;
   });
   const artifacts: ArtifactSource = {
     ...sourceAtHand(release, made),
@@ -118,7 +118,7 @@ it('looks at the machines with a bundle of 0.1.0, and names what it lacks for a 
 
 it('asks machines the same whether or not the digests are known', () => {
   const input = { cluster: demoCluster, desired: '', release };
-  expect(deployProbes({ ...input, artifacts: foretoldArtifactRefs(release) })).toEqual(deployProbes({ ...input, artifacts: artifactRefsOf(new Map([['amd64', made]])) }));
+  expect(deployProbes({ ...input, artifacts: predictedArtifactRefs(release) })).toEqual(deployProbes({ ...input, artifacts: artifactRefsOf(new Map([['amd64', made]])) }));
 });
 
 it('refuses machines that are to fetch what is published nowhere, before it looks at any', async () => {
@@ -126,7 +126,7 @@ it('refuses machines that are to fetch what is published nowhere, before it look
   const unasked = readingHost('cp-1', () => {
     throw new Error('it was looked at');
   });
-  const fleet = new Map(cluster.nodes.map(({ name }) => [laneId(name), unasked]));
+  const fleet = new Map(cluster.nodes.map(({ name }) => [toHostId(name), unasked]));
   const planning = planCluster(
     { ...loaded, cluster },
     { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, artifacts: sourceAtHand(release, made) },

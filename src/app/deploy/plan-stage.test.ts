@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
-import { livingSnapshot } from '../../planners/testing/running.ts';
+import { runningSnapshot } from '../../planners/testing/running.ts';
 import { withVersion } from '../../planners/testing/with-version.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -15,8 +15,8 @@ import { planStage } from './plan-stage.ts';
 import { PREVIEW } from '../flow/purpose.ts';
 
 const [FROM, BETWEEN, TO] = ['1.35.12', '1.36.3', '1.37.2'] as const;
-const old = livingSnapshot(clusterOf({ ...plainEntry, version: FROM }));
-const workerBehind = withVersion(livingSnapshot(clusterOf({ ...plainEntry, version: BETWEEN })), BETWEEN, { 'w-1': FROM });
+const old = runningSnapshot(clusterOf({ ...plainEntry, version: FROM }));
+const workerBehind = withVersion(runningSnapshot(clusterOf({ ...plainEntry, version: BETWEEN })), BETWEEN, { 'w-1': FROM });
 
 function fileFor(change: Partial<ClusterEntry> = {}): LoadedCluster {
   const cluster = clusterOf({ ...plainEntry, ...change, version: TO });

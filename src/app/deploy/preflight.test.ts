@@ -5,7 +5,7 @@ import type { AppError } from '../../errors/app-error.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { readyHost } from '../../rules/testing/preflight-bare.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -26,7 +26,7 @@ type Change = (host: HostFacts) => Fact<HostFacts>;
 async function judge(changes: Readonly<Record<string, Change>>, consents?: Consents) {
   const lines: string[] = [];
   const scripts: string[] = [];
-  const hosts = Object.fromEntries(nodes.map((node) => [laneId(node.name), (changes[node.name] ?? known)(readyHost(node))]));
+  const hosts = Object.fromEntries(nodes.map((node) => [toHostId(node.name), (changes[node.name] ?? known)(readyHost(node))]));
   const fleet = new Map(
     nodes.map(({ name }) => {
       const answer = (script: string): string => {
@@ -34,7 +34,7 @@ async function judge(changes: Readonly<Record<string, Change>>, consents?: Conse
         const bound = [...script.matchAll(/(tcp|udp):(\d+)/g)].map(([, protocol, port]) => `bound|${protocol}|${port}|yes\n`);
         return script.includes('bound|') ? `${bound.join('')}pid|77\n` : OPEN;
       };
-      return [laneId(name), readingHost(name, answer)] as const;
+      return [toHostId(name), readingHost(name, answer)] as const;
     }),
   );
   const context = {

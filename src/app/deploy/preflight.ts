@@ -7,7 +7,7 @@ import type { ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { PackagesWay, PreflightInput } from '../../rules/preflight/preflight-input.ts';
 import { preflightView } from '../../rules/preflight/preflight-input.ts';
 import { machineNotReached } from '../../rules/preflight/machine-not-reached.ts';
@@ -72,7 +72,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   const upgrade = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
   const { findings, unknown: unseen } = preflightFindings({ ...input, network, upgrade, manualFlags: manualFlags(cluster, snapshot) });
   // Nobody has asked the others.
-  const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
+  const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
   const errors = findings.filter(({ severity }) => severity === 'error');
   const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, allowed));
   return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined };

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { planDefragmentation } from '../../planners/etcd/plan-defragmentation.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -12,8 +12,8 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 
 /** Looks at the control planes and plans the defragmentation of etcd. Changes nothing. Throws `refused` if no member may stop answering now. */
 export async function planEtcdDefragmentation({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
-  const controlPlanes = controlPlaneLanes(cluster.nodes);
-  const fleet = new Map([...context.fleet].filter(([lane]) => controlPlanes.includes(lane)));
+  const controlPlanes = controlPlaneIds(cluster.nodes);
+  const fleet = new Map([...context.fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
   const snapshot = await observeSettled([], { ...context, fleet, controlPlanes });
   refuseDisputed(cluster.nodes, snapshot);

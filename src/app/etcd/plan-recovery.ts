@@ -1,8 +1,8 @@
 import { AppError } from '../../errors/app-error.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { planRecovery, recoveryProbes } from '../../planners/recover/plan-recovery.ts';
 import type { Survival } from '../../planners/recover/plan-recovery.ts';
 import { isJustFailing, memberLines, newerThan } from '../../planners/recover/seen-from-nodes.ts';
@@ -40,12 +40,12 @@ const LOOK_EVERY_MS = 3000;
  */
 export async function planClusterRecovery({ cluster, desired, path }: LoadedCluster, context: RecoveryContext): Promise<PlannedRecovery> {
   const dead = new Set(context.dead);
-  const controlPlanes = controlPlaneLanes(cluster.nodes);
+  const controlPlanes = controlPlaneIds(cluster.nodes);
   context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
   const snapshot = await lookUntilSettled({ ...context, controlPlanes });
   refuseDisputed(cluster.nodes, snapshot);
   const answer = planRecovery({ cluster, desired, snapshot, dead });
-  const unreachable = controlPlanes.filter((lane) => snapshot.hosts[lane]?.state !== 'known');
+  const unreachable = controlPlanes.filter((hostId) => snapshot.hosts[hostId]?.state !== 'known');
   if ('obstacle' in answer) {
     const { why, survivor, dead: named, stopped = [] } = answer.obstacle;
     const hint = `${answer.obstacle.hint}${named === undefined ? '' : `: kubewright recover -f ${quote(path)}${named.map((name) => ` --dead ${name}`).join('')}`}`;
@@ -62,17 +62,17 @@ export async function planClusterRecovery({ cluster, desired, path }: LoadedClus
   checkWellFormed(plan);
   const runnable = runnableFor(cluster, snapshot);
   // Nobody else can answer for the cluster while it is recovered.
-  const answering = survival === undefined ? runnable.controlPlanes : [laneId(survival.survivor.name)];
+  const answering = survival === undefined ? runnable.controlPlanes : [toHostId(survival.survivor.name)];
   return { ...runnable, controlPlanes: answering, plan, json: toJson(cluster.wide.name, plan), refused, snapshot, artifacts: new Map(), survival };
 }
 
 /** Workers that keep their list of control planes. */
 function missedLines({ nodes }: LoadedCluster['cluster'], { hosts }: Snapshot): readonly string[] {
-  const missed = nodes.filter(({ name, role }) => role === 'worker' && hosts[laneId(name)]?.state !== 'known').map(({ name }) => name);
+  const missed = nodes.filter(({ name, role }) => role === 'worker' && hosts[toHostId(name)]?.state !== 'known').map(({ name }) => name);
   return missed.length === 0 ? [] : [`${nameRanges(missed)} cannot be reached. The next kubewright apply updates the API proxy there`];
 }
 
-async function lookUntilSettled({ clock, ...context }: RecoveryContext & { readonly controlPlanes: ReturnType<typeof controlPlaneLanes> }): Promise<Snapshot> {
+async function lookUntilSettled({ clock, ...context }: RecoveryContext & { readonly controlPlanes: ReturnType<typeof controlPlaneIds> }): Promise<Snapshot> {
   let snapshot = await observeSettled(recoveryProbes, context);
   if (!isJustFailing(snapshot)) return snapshot;
   context.onProgress('a part of the cluster still worked a moment ago. Looking again until that is certain');

@@ -4,7 +4,7 @@ import type { MemberList } from '../../facts/decisions/member-differences.ts';
 import { sectionsOf } from '../../facts/observe/sections.ts';
 import { parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
 import { MEMBER_LIST_SCRIPT } from '../../facts/upgrade/member-list.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
@@ -21,7 +21,7 @@ export async function judgeAgreement(
 ): Promise<GateVerdict> {
   const ask = async (node: string): Promise<readonly MemberList[]> => {
     const members = await fleet
-      .get(laneId(node))
+      .get(toHostId(node))
       ?.read(MEMBER_LIST_SCRIPT, { signal, timeoutMs: TIMEOUT_MS })
       .then((answer) => parseEtcdMembers(sectionsOf(answer)))
       .catch((error: unknown) => unseenFact(error, signal));

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import { reportedIn } from '../../model/reported.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { ClusterReader } from '../look/cluster-reader.ts';
 import { judgeGate } from './judge-gate.ts';
 import { readingHost } from '../testing/reading-host.ts';
@@ -24,7 +24,7 @@ function hostAnswering(name: keyof typeof SERVERS, answer: Answer, asked: string
 function judge(answers: Readonly<Record<keyof typeof SERVERS, Answer>>) {
   const asked: string[] = [];
   const names = ['cp-1', 'cp-3'] as const;
-  const fleet = new Map(names.map((name) => [laneId(name), hostAnswering(name, answers[name], asked)] as const));
+  const fleet = new Map(names.map((name) => [toHostId(name), hostAnswering(name, answers[name], asked)] as const));
   const reader = new ClusterReader(fleet, [...fleet.keys()], { hosts: {}, cluster: unknown('not looked at') });
   const others = names.flatMap((node) => reportedIn('server', [SERVERS[node]]).map((server) => ({ node, server })));
   return { asked, verdict: judgeGate({ gate: 'api-served-without', node: 'cp-2', others, deadlineMs: 1 }, { fleet, expected: undefined, reader }, signal) };

@@ -1,6 +1,6 @@
 import type { GateVerdict } from '../../engine/ports.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
@@ -52,7 +52,7 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
 
 /** Ignores unreachable API servers. Waits for reachable ones that are not ready. */
 async function judgeServedWithout({ node, others }: Extract<Gate, { gate: 'api-served-without' }>, { fleet }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
-  const answers = await Promise.all(others.map(async (other) => ({ ...other, state: await readinessOf(fleet.get(laneId(other.node)), other.server, signal) })));
+  const answers = await Promise.all(others.map(async (other) => ({ ...other, state: await readinessOf(fleet.get(toHostId(other.node)), other.server, signal) })));
   const waiting = answers.filter(({ state }) => state === 'not ready').map((other) => `the API server of ${other.node} (${other.server}) is not ready`);
   if (waiting.length > 0) return closed(`without ${node}, too few API servers would be ready: ${waiting.join(', ')}`, waiting);
   return answers.some(({ state }) => state === 'ready')
@@ -62,7 +62,7 @@ async function judgeServedWithout({ node, others }: Extract<Gate, { gate: 'api-s
 
 async function judgeEncryption(gate: Extract<Gate, { gate: 'encryption-in-use' }>, fleet: Fleet, signal: AbortSignal): Promise<GateVerdict> {
   const looks = gate.nodes.map(async (node) => {
-    const host = fleet.get(laneId(node));
+    const host = fleet.get(toHostId(node));
     const facts = host === undefined ? unknown(`${node} is not in the fleet`) : await observeHost(host, [{ probe: 'encryption' }], signal);
     return { node, facts };
   });
@@ -87,13 +87,13 @@ async function judgeEtcd({ reader }: GateWorld, signal: AbortSignal, verdict: (m
 }
 
 async function judgeIdentity(node: string, { fleet, expected, reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
-  const host = fleet.get(laneId(node));
+  const host = fleet.get(toHostId(node));
   const target = expected?.nodes.find(({ name }) => name === node);
   if (host === undefined || expected === undefined || target === undefined) return closed(`${node} is not in the fleet`);
   const [facts, seen] = await Promise.all([observeHost(host, identityProbes(target), signal), reader.read(signal)]);
   if (facts.state === 'known' && !facts.value.processes.some(({ name }) => name === 'kubelet'))
     return closed(`the kubelet does not run on ${node}`, [`read journalctl -u kubelet on ${node}`]);
-  const { findings, unknown } = identityFindings(node, { expected, snapshot: { hosts: { [laneId(node)]: facts }, cluster: seen } });
+  const { findings, unknown } = identityFindings(node, { expected, snapshot: { hosts: { [toHostId(node)]: facts }, cluster: seen } });
   if (findings.length + unknown.length === 0) return { open: true };
   const details = [
     ...findings.flatMap(({ title, evidence, fix }) => [title, ...evidence.map((line) => `  ${line}`), `  fix: ${fix}`]),

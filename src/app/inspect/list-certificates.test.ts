@@ -4,7 +4,7 @@ import { certificateListSchema } from '../../contract/certificate-list.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { healthyExpected, withHost } from '../../rules/testing/healthy-snapshot.ts';
 import { certificateListOf } from './list-certificates.ts';
 
@@ -67,7 +67,7 @@ it('has the certificate that a kubelet signed itself only if the kubelet uses it
 
 it('names files without a certificate, and nodes that could not be seen', () => {
   const { hosts } = withHost('w-1', ({ certificates }) => ({ certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== CLIENT)) })).snapshot;
-  const { missing, unknown, certificates } = listOf({ hosts: { ...hosts, [laneId('cp-3')]: { state: 'unreachable', why: 'no route to cp-3', advice: 'next: look' } } });
+  const { missing, unknown, certificates } = listOf({ hosts: { ...hosts, [toHostId('cp-3')]: { state: 'unreachable', why: 'no route to cp-3', advice: 'next: look' } } });
   expect(missing).toEqual([{ node: 'w-1', path: CLIENT }]);
   expect(unknown).toEqual([{ node: 'cp-3', what: 'certificates', why: 'no route to cp-3', advice: ['next: look'] }]);
   expect(certificates.some(({ node }) => node === 'cp-3')).toBe(false);

@@ -7,7 +7,7 @@ import type { StatusJson } from '../../contract/status.ts';
 import { statusSchema } from '../../contract/status.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { paintFor } from '../../render/paint.ts';
 import { renderStatus } from '../../render/status.ts';
 import { healthyClusterFacts, healthyExpected, healthyInput, withCluster, withHost } from '../../rules/testing/healthy-snapshot.ts';
@@ -90,7 +90,7 @@ describe('status', () => {
   });
 
   it('of a cluster with a machine off says what it could not see, and what the API knows of it all the same', () => {
-    const hosts = { ...healthyInput.snapshot.hosts, [laneId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
+    const hosts = { ...healthyInput.snapshot.hosts, [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
     const nodes = { ...healthyClusterFacts.nodes, 'cp-2': { ...healthyClusterFacts.nodes['cp-2']!, isReady: false, runtimeVersion: 'containerd://2.3.3' } };
     const status = statusWith({ ...withCluster({ nodes }).snapshot, hosts });
     expect(status.unknown).toEqual([{ node: 'cp-2', what: 'the machine', why: 'no route to 10.0.0.12' }]);
@@ -197,7 +197,7 @@ describe('in words', () => {
   });
 
   it('a cluster that was hardly seen', () => {
-    const hosts = { ...healthyInput.snapshot.hosts, [laneId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
+    const hosts = { ...healthyInput.snapshot.hosts, [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
     expect(words({ ...statusWith({ hosts, cluster: unknown('no control plane answered') }), lastRun: { ...run, result: null, stepsRun: null, unfinished: ['cp-2/join'] } }))
       .toMatchInlineSnapshot(`
         "cluster demo at 2026-06-01T00:00:00.000Z: the API does not answer yet
@@ -227,7 +227,7 @@ describe('in words', () => {
   });
 
   it('says of a machine that is back after its node was removed that it is to be wiped', () => {
-    const host = healthyInput.snapshot.hosts[laneId('cp-2')];
+    const host = healthyInput.snapshot.hosts[toHostId('cp-2')];
     if (host?.state !== 'known') throw new Error('cp-2 is not known');
     const returned = [{ name: 'cp-9', address: '10.0.0.19', host: host.value }];
     const status = statusOf(healthyExpected, healthyInput.snapshot, { now, lastRun: run, returned });

@@ -1,11 +1,11 @@
 import { statusJson } from '../../contract/status.ts';
 import type { StatusJson } from '../../contract/status.ts';
 import type { StatusView } from '../../facts/observe/status-view.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { doubtsAbout } from '../../rules/evidence/control-plane-doubts.ts';
 import { endpointServer, expectedOf } from '../../rules/verify/expected-cluster.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
@@ -40,12 +40,12 @@ const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
  */
 export async function clusterStatus({ cluster, fleet, reach, signal }: StatusRequest): Promise<StatusJson> {
   const expected = expectedOf(cluster);
-  const roles = new Map(cluster.nodes.map(({ name, role }) => [laneId(name), role]));
+  const roles = new Map(cluster.nodes.map(({ name, role }) => [toHostId(name), role]));
   const startMs = performance.now();
   const snapshot = await observeStatus({
     fleet,
-    controlPlanes: controlPlaneLanes(cluster.nodes),
-    probes: (lane) => statusProbes(roles.get(lane) ?? 'worker'),
+    controlPlanes: controlPlaneIds(cluster.nodes),
+    probes: (hostId) => statusProbes(roles.get(hostId) ?? 'worker'),
     signal,
   });
   const patienceMs = Math.max(LEAST_FOR_DEPARTED_MS, Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()));
@@ -86,7 +86,7 @@ export function statusOf(
         ? [{ node, owner: lock.owner, runId: lock.runId, since: lock.since, expires: lock.expires, ...(isOursAndDead(lock.owner) && { ended: true as const }) }]
         : [],
     ),
-    working: runningScripts(snapshot).map(({ lane, run }) => ({ node: lane, step: run.stepId })),
+    working: runningScripts(snapshot).map(({ hostId, run }) => ({ node: hostId, step: run.stepId })),
     unknown: unseenOf(expected, snapshot),
   });
 }

@@ -6,7 +6,7 @@ import { printTexts } from '../../facts/probes/file-texts.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { encodeAnswer, podViewWell } from '../../facts/pod-view/testing/recorded-pod-view.ts';
 import type { Host, HostRunEvent, RunRequest } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { observePodView } from '../look/observe-pod-view.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
@@ -18,14 +18,14 @@ describe('verifyCluster', () => {
     [4, 'looking at 4 machines and the cluster'],
   ])('says how many machines it looks at: %d', async (size, line) => {
     const lines: string[] = [];
-    const fleet = new Map(demoCluster.nodes.slice(0, size).map(({ name }) => [laneId(name), readingHost(name, () => '')]));
+    const fleet = new Map(demoCluster.nodes.slice(0, size).map(({ name }) => [toHostId(name), readingHost(name, () => '')]));
     await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal, onProgress: (said) => lines.push(said) });
     expect(lines).toEqual([line]);
   });
 
   it('does not judge where there is no cluster, and says what makes one', async () => {
     const bare = encoded({ ...recorded('worker'), processes: '', etcddata: '' });
-    const fleet = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, () => bare)]));
+    const fleet = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => bare)]));
     await expect(verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal })).rejects.toMatchObject({
       code: 'cluster-unreachable',
       message: expect.stringContaining('4 machines answered, and none runs a kubelet') as string,
@@ -39,14 +39,14 @@ describe('verifyCluster', () => {
       if (name === 'cp-2') throw new AppError('host-unreachable', `${name} does not answer`);
       return bare;
     };
-    const fleet = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, answerOf(name))]));
+    const fleet = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, answerOf(name))]));
     const report = await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal });
     expect(report.unknown).toContainEqual(expect.objectContaining({ node: 'cp-2' }));
   });
 
   it('passes nothing where no machine can be reached, and makes nothing', async () => {
-    const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof laneId>, Host] => [
-      laneId(name),
+    const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof toHostId>, Host] => [
+      toHostId(name),
       readingHost(name, () => {
         throw new AppError('host-unreachable', `${name} does not answer`);
       }),
@@ -72,7 +72,7 @@ describe('verifyCluster while a control plane is away', () => {
         yield await Promise.resolve({ type: 'exited' as const, exitCode: 0 });
       },
     });
-    const fleet = new Map([away, answering('cp-2', 'no'), answering('cp-3', 'ok')].map((host) => [laneId(host.target.name), host]));
+    const fleet = new Map([away, answering('cp-2', 'no'), answering('cp-3', 'ok')].map((host) => [toHostId(host.target.name), host]));
     const { unknown } = await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal });
     expect(unknown).toContainEqual(expect.objectContaining({ node: 'cp-1', why: 'cp-1 did not answer in time' }));
     expect(unknown.map(({ what }) => what)).not.toContain('the cluster as pods see it');
@@ -94,7 +94,7 @@ it('starts pods from an image of the release that runs, though the file has the 
     },
   };
   const cluster = { ...demoCluster, wide: { ...demoCluster.wide, kubernetesVersion: release('1.37.2').kubernetes } };
-  await verifyCluster({ cluster, fleet: new Map([[laneId('cp-1'), host]]), signal: new AbortController().signal });
+  await verifyCluster({ cluster, fleet: new Map([[toHostId('cp-1'), host]]), signal: new AbortController().signal });
   expect(probes).toEqual([expect.stringContaining(release('1.36.3').images.agnhost)]);
 });
 

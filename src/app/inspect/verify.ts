@@ -2,7 +2,7 @@ import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { reportJson } from '../../contract/report.ts';
-import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
@@ -12,8 +12,8 @@ import type { Cluster } from '../../model/cluster.ts';
 import { API_SERVER_PORT, roles } from '../../model/cluster.ts';
 import { unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
@@ -40,7 +40,7 @@ interface PodsRequest extends Required<VerifyRequest> {
   /** Nodes that cannot start containers. */
   readonly unable: ReadonlySet<string>;
   /** Versions of the API servers. Until an upgrade is complete, the cluster file has another one, whose images the nodes may lack. */
-  readonly versions: ReadonlyMap<LaneId, string>;
+  readonly versions: ReadonlyMap<HostId, string>;
 }
 
 export interface VerifyRequest {
@@ -62,15 +62,15 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
   const targets = { endpointHost: expected.endpoint.host, apiPort: API_SERVER_PORT, controlPlanes: controlPlanesOf(expected) };
   const probes = roles.flatMap((role) => verifyProbes({ role }));
-  const controlPlanes = controlPlaneLanes(expected.nodes);
-  const apiServers = new ChannelOf<LaneId>();
+  const controlPlanes = controlPlaneIds(expected.nodes);
+  const apiServers = new ChannelOf<HostId>();
   const unable = new Set<string>();
-  const versions = new Map<LaneId, string>();
-  const onHost = (lane: LaneId, fact: Fact<HostFacts>): void => {
-    if (fact.state === 'known' && stoppedServices(fact.value).some((name) => name !== 'the API proxy')) unable.add(lane);
-    if (!controlPlanes.includes(lane) || fact.state !== 'known' || !runsApiServer(fact.value)) return;
-    versions.set(lane, versionIn(fact.value));
-    apiServers.push(lane);
+  const versions = new Map<HostId, string>();
+  const onHost = (hostId: HostId, fact: Fact<HostFacts>): void => {
+    if (fact.state === 'known' && stoppedServices(fact.value).some((name) => name !== 'the API proxy')) unable.add(hostId);
+    if (!controlPlanes.includes(hostId) || fact.state !== 'known' || !runsApiServer(fact.value)) return;
+    versions.set(hostId, versionIn(fact.value));
+    apiServers.push(hostId);
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
   const [snapshot, reach, first] = await Promise.all([
@@ -82,7 +82,7 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   const { findings, unknown: unseen } = verifyFindings({ expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
-  const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(laneId(node)));
+  const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
   return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
 }
 
@@ -92,7 +92,7 @@ async function fromTrusted(
   { hosts }: Snapshot,
   { request, expected }: { readonly request: PodsRequest; readonly expected: ExpectedCluster },
 ): Promise<Fact<PodViewFacts>> {
-  const { trusted, split } = compareAuthorities(hosts, controlPlaneLanes(expected.nodes));
+  const { trusted, split } = compareAuthorities(hosts, controlPlaneIds(expected.nodes));
   if (split.length > 0) return unknown(splitWords(split));
   if (via === undefined || trusted.includes(via)) return fact;
   return (await observeFromPods(request, expected, trusted)).fact;
@@ -100,7 +100,7 @@ async function fromTrusted(
 
 /** All machines that answered. Undefined if a control plane did not answer, because it may have a cluster. */
 function nodesSeen(expected: ExpectedCluster, hosts: Snapshot['hosts']): readonly HostFacts[] | undefined {
-  const factOf = (name: string): Fact<HostFacts> | undefined => hosts[laneId(name)];
+  const factOf = (name: string): Fact<HostFacts> | undefined => hosts[toHostId(name)];
   if (expected.nodes.some(({ name, role }) => role === 'control-plane' && factOf(name)?.state !== 'known')) return undefined;
   return expected.nodes.flatMap(({ name }) => {
     const fact = factOf(name);
@@ -129,7 +129,7 @@ function versionIn({ files }: HostFacts): string {
 
 interface PodsSeen {
   /** The control plane that was asked. Undefined if none was ready. */
-  readonly via?: LaneId;
+  readonly via?: HostId;
   readonly fact: Fact<PodViewFacts>;
 }
 
@@ -137,15 +137,15 @@ interface PodsSeen {
 async function observeFromPods(
   { cluster, fleet, signal, onProgress, unable, versions }: PodsRequest,
   { nodes }: ExpectedCluster,
-  apiServers: AsyncIterable<LaneId> | Iterable<LaneId>,
+  apiServers: AsyncIterable<HostId> | Iterable<HostId>,
 ): Promise<PodsSeen> {
   const ask = { dnsDomain: cluster.wide.network.dnsDomain, nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0, patience: PATIENCE };
-  for await (const lane of apiServers) {
-    const host = fleet.get(lane);
+  for await (const hostId of apiServers) {
+    const host = fleet.get(hostId);
     if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;
-    const release = presumedRelease(versions.get(lane) ?? '') ?? presumedRelease(cluster.wide.kubernetesVersion);
-    if (release === undefined) return { via: lane, fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`) };
-    return { via: lane, fact: await observePodView(host, { ...ask, image: release.images.agnhost, unable: [...unable] }, signal, onProgress) };
+    const release = presumedRelease(versions.get(hostId) ?? '') ?? presumedRelease(cluster.wide.kubernetesVersion);
+    if (release === undefined) return { via: hostId, fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`) };
+    return { via: hostId, fact: await observePodView(host, { ...ask, image: release.images.agnhost, unable: [...unable] }, signal, onProgress) };
   }
   return { fact: unknown('no reachable API server is ready') };
 }

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { planRenewal, renewalProbes } from '../../planners/certificates/plan-renewal.ts';
@@ -28,7 +28,7 @@ export interface PlannedRenewal extends RunnablePlan {
 export async function planCertsRenewal({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<PlannedRenewal> {
   const { fleet, onProgress } = context;
   onProgress(`looking at ${count(fleet.size, 'machine')}`);
-  const snapshot = await observeSettled([...renewalProbes, ...copyProbes(cluster)], { ...context, controlPlanes: controlPlaneLanes(cluster.nodes) });
+  const snapshot = await observeSettled([...renewalProbes, ...copyProbes(cluster)], { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
   refuseDisputed(cluster.nodes, snapshot);
   sayWhatIsUnknown(cluster, snapshot, onProgress);
   const answer = planRenewal({ cluster, desired, snapshot });

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { planKeyRotation, rotationProbes } from '../../planners/rotate/plan-key-rotation.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -16,8 +16,8 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
  * unreachable, because it could not read Secrets afterwards. Throws `refused` if there is no key to replace or the cluster is not complete.
  */
 export async function planEncryptionKeyRotation({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
-  const controlPlanes = controlPlaneLanes(cluster.nodes);
-  const fleet = new Map([...context.fleet].filter(([lane]) => controlPlanes.includes(lane)));
+  const controlPlanes = controlPlaneIds(cluster.nodes);
+  const fleet = new Map([...context.fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
   const snapshot = await observeSettled(rotationProbes, { ...context, fleet, controlPlanes });
   refuseUnseen(snapshot.hosts);

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { adminKubeconfig, checkKubeconfigPath, writeKubeconfig } from './kubeconfig.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
@@ -23,7 +23,7 @@ users:
 
 /** A host for each control plane with the given answers. Those without an answer are not ready. */
 function ask(answers: Readonly<Record<string, (script: string) => string>>) {
-  const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof laneId>, Host] => [laneId(name), readingHost(name, answers[name] ?? (() => ''))]);
+  const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof toHostId>, Host] => [toHostId(name), readingHost(name, answers[name] ?? (() => ''))]);
   return adminKubeconfig({ cluster: demoCluster, fleet: new Map(hosts), signal: new AbortController().signal });
 }
 

@@ -7,7 +7,7 @@ import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -56,7 +56,7 @@ export async function adminKubeconfig({ cluster, fleet, signal }: KubeconfigRequ
   const enough = new AbortController();
   const each = AbortSignal.any([signal, enough.signal]);
   try {
-    return await firstAgreed(candidates.map((node) => kubeconfigThrough(node, cluster, fleet.get(laneId(node.name)), each)));
+    return await firstAgreed(candidates.map((node) => kubeconfigThrough(node, cluster, fleet.get(toHostId(node.name)), each)));
   } catch (error) {
     if (signal.aborted) throw new AppError('interrupted', 'interrupted while looking for a healthy control plane', { retry: 'safe' });
     if (error instanceof AggregateError) noneHealthy(candidates, error);

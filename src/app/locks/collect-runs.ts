@@ -2,17 +2,17 @@ import { AppError } from '../../errors/app-error.ts';
 import type { RunFact } from '../../facts/host-facts.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 
 /** A script of an earlier run that is still running on its host. */
 export interface RunningScript {
-  readonly lane: LaneId;
+  readonly hostId: HostId;
   readonly run: RunFact;
 }
 
 export function runningScripts(snapshot: Pick<Snapshot, 'hosts'>): readonly RunningScript[] {
-  return knownHosts(snapshot).flatMap(([lane, { runs }]) => runs.filter(({ state }) => state === 'running').map((run) => ({ lane, run })));
+  return knownHosts(snapshot).flatMap(([hostId, { runs }]) => runs.filter(({ state }) => state === 'running').map((run) => ({ hostId, run })));
 }
 
 /** Waits for scripts of a run that was killed or interrupted. kubewright does not repeat their work, and plans after they have ended. */
@@ -22,17 +22,17 @@ export async function collectRuns(
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (line: string) => void },
 ): Promise<void> {
   await Promise.all(
-    scripts.map(async ({ lane, run }) => {
-      onProgress(`waiting for ${run.stepId} of an earlier run, which is still running on ${lane}`);
-      onProgress(`${run.stepId} on ${lane} has ended: ${await endOf(fleet, lane, run, signal)}`);
+    scripts.map(async ({ hostId, run }) => {
+      onProgress(`waiting for ${run.stepId} of an earlier run, which is still running on ${hostId}`);
+      onProgress(`${run.stepId} on ${hostId} has ended: ${await endOf(fleet, hostId, run, signal)}`);
     }),
   );
 }
 
 /** Describes how a script ended. Its failure is not an error of this run, because the machine is observed again. */
-async function endOf(fleet: Fleet, lane: LaneId, run: RunFact, signal: AbortSignal): Promise<string> {
+async function endOf(fleet: Fleet, hostId: HostId, run: RunFact, signal: AbortSignal): Promise<string> {
   try {
-    for await (const event of fleet.get(lane)?.follow(run, signal) ?? []) {
+    for await (const event of fleet.get(hostId)?.follow(run, signal) ?? []) {
       if (event.type === 'exited') return event.exitCode === 0 ? 'it succeeded' : `exit code ${event.exitCode}`;
     }
     return 'without a result';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { hostname, userInfo } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { FleetLock } from './fleet-lock.ts';
 import { lockFleet } from './fleet-lock.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
@@ -18,9 +18,9 @@ function lock(
   runId = 'mine',
   onWaiting: (line: string) => void = () => undefined,
 ): Promise<FleetLock> {
-  const fleet = new Map(hosts.map((host) => [laneId(host.name), host.host()]));
+  const fleet = new Map(hosts.map((host) => [toHostId(host.name), host.host()]));
   return lockFleet(
-    { fleet, lanes: [...fleet.keys(), laneId('not-in-the-fleet')], runId, seen: new Map(Object.entries(seen).map(([name, token]) => [laneId(name), token])), onWaiting },
+    { fleet, hostIds: [...fleet.keys(), toHostId('not-in-the-fleet')], runId, seen: new Map(Object.entries(seen).map(([name, token]) => [toHostId(name), token])), onWaiting },
     signal,
   );
 }
@@ -37,7 +37,7 @@ describe('taking', () => {
       ['mine', 1_000_000_000, `${me} pid ${process.pid}`],
       ['mine', 4, `${me} pid ${process.pid}`],
     ]);
-    expect([fenceOf(laneId('b')).token, fenceOf(laneId('not-locked')).token]).toEqual([4, 1_000_000_000]);
+    expect([fenceOf(toHostId('b')).token, fenceOf(toHostId('not-locked')).token]).toEqual([4, 1_000_000_000]);
   });
 
   it.each([

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { RunFence, Lock } from '../../engine/ports.ts';
 import type { Host, LockAnswer, LockHolder } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { isOursAndDead, lockedBy, ownerOfThisProcess } from './lock-owner.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { pollUntil } from '../../util/poll.ts';
@@ -16,10 +16,10 @@ const DEAD_HOLDER_DEADLINE_MS = TTL_MS + 10_000;
 
 export interface LockRequest {
   readonly fleet: Fleet;
-  readonly lanes: readonly LaneId[];
+  readonly hostIds: readonly HostId[];
   readonly runId: string;
   /** Number of the last lock on each host when the plan was made. Hosts that reported none are not in it. */
-  readonly seen: ReadonlyMap<LaneId, number>;
+  readonly seen: ReadonlyMap<HostId, number>;
   readonly clock?: PollClock;
   /** Called once if a run that has ended still holds a lock. That lock will expire. */
   readonly onWaiting?: (line: string) => void;
@@ -28,7 +28,7 @@ export interface LockRequest {
 /** The locks of a run. */
 export interface FleetLock extends Lock {
   /** The fence that a script must show to this host. A host that was not locked, because it was not seen, gets the highest number. */
-  readonly fenceOf: (lane: LaneId) => RunFence;
+  readonly fenceOf: (hostId: HostId) => RunFence;
 }
 
 /** Lock request to one host. */
@@ -42,23 +42,23 @@ interface Claim {
 }
 
 /**
- * Permits one run at a time per host. Takes the lock of every lane, renews it, and releases it when disposed. Each host gets its own last number plus one, so
+ * Permits one run at a time per host. Takes the lock of every host, renews it, and releases it when disposed. Each host gets its own last number plus one, so
  * that no host can raise the number of another. Throws `locked` (exit code 8) if another run holds a lock. Throws `refused` if another run has held one since
  * the plan was made, because the plan is then stale. Waits for the lock of a dead process of this user on this workstation, because it is no longer renewed and
  * expires.
  */
-export async function lockFleet({ fleet, lanes, runId, seen, clock, onWaiting }: LockRequest, signal: AbortSignal): Promise<FleetLock> {
+export async function lockFleet({ fleet, hostIds, runId, seen, clock, onWaiting }: LockRequest, signal: AbortSignal): Promise<FleetLock> {
   const since = new Date().toISOString();
-  const tokens = new Map([...fleet.keys()].flatMap((lane) => (lanes.includes(lane) ? [[lane, (seen.get(lane) ?? 0) + 1] as const] : [])));
+  const tokens = new Map([...fleet.keys()].flatMap((hostId) => (hostIds.includes(hostId) ? [[hostId, (seen.get(hostId) ?? 0) + 1] as const] : [])));
   const fence: RunFence = { runId, token: Math.max(1, ...tokens.values()) };
-  const fenceOf = (lane: LaneId): RunFence => ({ runId, token: tokens.get(lane) ?? fence.token });
-  const holderOf = (lane: LaneId): LockHolder => ({ ...fenceOf(lane), owner: ownerOfThisProcess(), since, expires: new Date(Date.now() + TTL_MS).toISOString() });
+  const fenceOf = (hostId: HostId): RunFence => ({ runId, token: tokens.get(hostId) ?? fence.token });
+  const holderOf = (hostId: HostId): LockHolder => ({ ...fenceOf(hostId), owner: ownerOfThisProcess(), since, expires: new Date(Date.now() + TTL_MS).toISOString() });
   let isTold = false;
   const onHeld = (): void => {
     if (!isTold) onWaiting?.(`waiting for the lock of a run that ended, up to ${TTL_MS / 1000} s`);
     isTold = true;
   };
-  const claims = [...fleet].flatMap(([lane, host]) => (lanes.includes(lane) ? [{ host, seen: seen.get(lane) ?? 0, holder: () => holderOf(lane), onHeld }] : []));
+  const claims = [...fleet].flatMap(([hostId, host]) => (hostIds.includes(hostId) ? [{ host, seen: seen.get(hostId) ?? 0, holder: () => holderOf(hostId), onHeld }] : []));
   const lost = new AbortController();
   await takeAll(claims, clock, signal);
   const stop = renewEvery(claims, lost);

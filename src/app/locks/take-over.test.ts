@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import type { LockFact } from '../../facts/host-facts.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { takeOverLocks } from './take-over.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
 
 const { signal } = new AbortController();
 const seen: LockFact = { token: 3, runId: 'r9', owner: 'ann@laptop pid 4', since: 's', expires: 'e', isHeld: true };
-const held = (...names: readonly string[]) => names.map((name) => [laneId(name), seen] as const);
+const held = (...names: readonly string[]) => names.map((name) => [toHostId(name), seen] as const);
 
-function machines(): readonly [LockableHost, LockableHost, ReadonlyMap<ReturnType<typeof laneId>, ReturnType<LockableHost['host']>>] {
+function machines(): readonly [LockableHost, LockableHost, ReadonlyMap<ReturnType<typeof toHostId>, ReturnType<LockableHost['host']>>] {
   const [a, b] = [new LockableHost('a').heldBy({ runId: 'r9', token: 3 }), new LockableHost('b').heldBy({ runId: 'r9', token: 3 })];
-  return [a, b, new Map([a, b].map((each) => [laneId(each.name), each.host()] as const))];
+  return [a, b, new Map([a, b].map((each) => [toHostId(each.name), each.host()] as const))];
 }
 
 it('leaves no lock held, and a number above that of the run', async () => {

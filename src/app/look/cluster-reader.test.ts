@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { unknown } from '../../plan/fact.ts';
 import type { Host } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { ClusterReader } from './cluster-reader.ts';
 
-const CP_1 = laneId('cp-1');
-const CP_2 = laneId('cp-2');
+const CP_1 = toHostId('cp-1');
+const CP_2 = toHostId('cp-2');
 const never = new AbortController().signal;
 
 /** A machine whose API server gives these answers, one after another. The last one repeats. */

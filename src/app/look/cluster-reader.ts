@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { pollUntil } from '../../util/poll.ts';
 import type { ApiReadiness } from './api-readiness.ts';
 import { readinessOf } from './api-readiness.ts';
@@ -32,42 +32,42 @@ export class ClusterReader {
   readonly #fleet: Fleet;
   readonly #clock: PollClock | undefined;
   /** In the order in which they are asked. */
-  #lanes: readonly LaneId[];
+  #hostIds: readonly HostId[];
   /** Control planes that are being asked whether they are ready. Steps that start together share the answer. */
-  readonly #asked = new Map<LaneId, Promise<ApiReadiness>>();
-  readonly #readyAtMs = new Map<LaneId, number>();
+  readonly #asked = new Map<HostId, Promise<ApiReadiness>>();
+  readonly #readyAtMs = new Map<HostId, number>();
 
-  constructor(fleet: Fleet, controlPlanes: readonly LaneId[], snapshot: Snapshot, clock?: PollClock) {
+  constructor(fleet: Fleet, controlPlanes: readonly HostId[], snapshot: Snapshot, clock?: PollClock) {
     this.#fleet = fleet;
     this.#clock = clock;
-    this.#lanes = controlPlanes;
+    this.#hostIds = controlPlanes;
     if (snapshot.cluster.state === 'known') this.#prefer(snapshot.cluster.value.via);
   }
 
-  get controlPlanes(): readonly LaneId[] {
-    return this.#lanes;
+  get controlPlanes(): readonly HostId[] {
+    return this.#hostIds;
   }
 
   /** Reads nodes, API servers and etcd from the first control plane with a complete answer. */
   readonly read: (signal: AbortSignal) => Promise<Fact<ClusterOverview>> = sharedLook(async (signal) => {
-    const fact = await askForOverview(this.#lanes, this.#fleet, signal);
+    const fact = await askForOverview(this.#hostIds, this.#fleet, signal);
     if (fact.state === 'known') this.#prefer(fact.value.via);
     return fact;
   });
 
   /** Reads only the members of etcd, which is faster. */
   members(signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {
-    return askForMembers(this.#lanes, this.#fleet, signal);
+    return askForMembers(this.#hostIds, this.#fleet, signal);
   }
 
   /**
    * Returns a control plane whose own API server is ready, if possible an idle one. Waits if none is ready. Throws `cluster-unreachable` if none is ready in
    * time.
    */
-  async pick(signal: AbortSignal, busy: ReadonlySet<LaneId>, { deadlineMs = scaled(PICK_DEADLINE_MS), except, onWaiting = () => undefined }: PickOptions = {}): Promise<LaneId> {
+  async pick(signal: AbortSignal, busy: ReadonlySet<HostId>, { deadlineMs = scaled(PICK_DEADLINE_MS), except, onWaiting = () => undefined }: PickOptions = {}): Promise<HostId> {
     // If another step is asking a control plane, it will probably take it.
-    const load = (lane: LaneId): number => (busy.has(lane) ? 2 : Number(this.#asked.has(lane)));
-    const idleFirst = this.#lanes.filter((lane) => lane !== except).sort((a, b) => load(a) - load(b));
+    const load = (hostId: HostId): number => (busy.has(hostId) ? 2 : Number(this.#asked.has(hostId)));
+    const idleFirst = this.#hostIds.filter((hostId) => hostId !== except).sort((a, b) => load(a) - load(b));
     try {
       const ready = await this.#firstReady(idleFirst, signal);
       if (ready !== undefined) return ready;
@@ -76,16 +76,16 @@ export class ClusterReader {
       return await pollUntil(() => this.#firstReady(idleFirst, signal), { what: 'a ready API server', deadlineMs, signal, ...time });
     } catch (error) {
       if (!(error instanceof AppError) || error.code !== 'gate-closed') throw error;
-      throw new AppError('cluster-unreachable', `no API server is ready on ${this.#lanes.join(', ')} (waited ${deadlineMs / 1000} s)`, { retry: 'safe' });
+      throw new AppError('cluster-unreachable', `no API server is ready on ${this.#hostIds.join(', ')} (waited ${deadlineMs / 1000} s)`, { retry: 'safe' });
     }
   }
 
-  async #firstReady(lanes: readonly LaneId[], signal: AbortSignal): Promise<LaneId | undefined> {
-    for (const lane of lanes) {
-      if (this.#nowMs() - (this.#readyAtMs.get(lane) ?? -Infinity) < READY_FOR_MS) return lane;
-      if ((await this.#readinessOf(lane, signal)) !== 'ready') continue;
-      this.#readyAtMs.set(lane, this.#nowMs());
-      return lane;
+  async #firstReady(hostIds: readonly HostId[], signal: AbortSignal): Promise<HostId | undefined> {
+    for (const hostId of hostIds) {
+      if (this.#nowMs() - (this.#readyAtMs.get(hostId) ?? -Infinity) < READY_FOR_MS) return hostId;
+      if ((await this.#readinessOf(hostId, signal)) !== 'ready') continue;
+      this.#readyAtMs.set(hostId, this.#nowMs());
+      return hostId;
     }
     return undefined;
   }
@@ -94,17 +94,17 @@ export class ClusterReader {
     return this.#clock?.now() ?? performance.now();
   }
 
-  #readinessOf(lane: LaneId, signal: AbortSignal): Promise<ApiReadiness> {
-    const ask = (): Promise<ApiReadiness> => readinessOf(this.#fleet.get(lane), undefined, signal);
-    const running = this.#asked.get(lane);
+  #readinessOf(hostId: HostId, signal: AbortSignal): Promise<ApiReadiness> {
+    const ask = (): Promise<ApiReadiness> => readinessOf(this.#fleet.get(hostId), undefined, signal);
+    const running = this.#asked.get(hostId);
     // A stop ends the question of another step, but steps that clean up continue.
     if (running !== undefined) return running.catch(ask);
-    const answer = ask().finally(() => this.#asked.delete(lane));
-    this.#asked.set(lane, answer);
+    const answer = ask().finally(() => this.#asked.delete(hostId));
+    this.#asked.set(hostId, answer);
     return answer;
   }
 
-  #prefer(lane: LaneId): void {
-    this.#lanes = [lane, ...this.#lanes.filter((other) => other !== lane)];
+  #prefer(hostId: HostId): void {
+    this.#hostIds = [hostId, ...this.#hostIds.filter((other) => other !== hostId)];
   }
 }

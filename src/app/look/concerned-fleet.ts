@@ -1,5 +1,5 @@
 import type { Cluster } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Fleet } from './observe-fleet.ts';
 
 /**
@@ -12,6 +12,6 @@ export function concernedFleet({ nodes, wide }: Pick<Cluster, 'nodes' | 'wide'>,
   const addresses = new Map<string, string>(nodes.map(({ name, address }) => [name, address.openFor(name)]));
   // The file no longer has the address of a node that leaves.
   if (listed.some((address) => [...changed].some((name) => (addresses.get(name) ?? address) === address))) return fleet;
-  const concerned = new Set(nodes.flatMap(({ name, role }) => (role === 'control-plane' || changed.has(name) ? [laneId(name)] : [])));
-  return new Map([...fleet].filter(([lane]) => concerned.has(lane)));
+  const concerned = new Set(nodes.flatMap(({ name, role }) => (role === 'control-plane' || changed.has(name) ? [toHostId(name)] : [])));
+  return new Map([...fleet].filter(([hostId]) => concerned.has(hostId)));
 }

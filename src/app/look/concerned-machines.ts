@@ -1,13 +1,13 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { isOnlyJoins } from '../../planners/deploy/only-joins.ts';
 import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { Fleet } from './observe-fleet.ts';
 
 /** Nodes of the file that were not looked at. */
 export function notLookedAt({ nodes }: Pick<Cluster, 'nodes'>, looked: Fleet): readonly string[] {
-  return nodes.flatMap(({ name }) => (looked.has(laneId(name)) ? [] : [name]));
+  return nodes.flatMap(({ name }) => (looked.has(toHostId(name)) ? [] : [name]));
 }
 
 /** A look at a part of the fleet, because only `changed` nodes are said to change. */

@@ -2,7 +2,7 @@ import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 
 type View = Pick<ClusterFacts, 'etcdMembers'>;
 
@@ -14,8 +14,8 @@ const NO_CONTROL_PLANE = 'no reachable machine is a control plane';
  * `enough` ends the questions that are no longer needed.
  */
 export async function firstWholeAnswer<V extends View>(
-  lanes: AsyncIterable<LaneId> | Iterable<LaneId>,
-  ask: (lane: LaneId, enough: AbortSignal) => Promise<Fact<V>>,
+  hostIds: AsyncIterable<HostId> | Iterable<HostId>,
+  ask: (hostId: HostId, enough: AbortSignal) => Promise<Fact<V>>,
   headStartMs?: number,
 ): Promise<Fact<V>> {
   const enough = new AbortController();
@@ -23,10 +23,10 @@ export async function firstWholeAnswer<V extends View>(
   const wholes: Fact<V>[] = [];
   const facts: Fact<V>[] = [];
   try {
-    for await (const lane of lanes) {
+    for await (const hostId of hostIds) {
       if (wholes[0] !== undefined) break;
-      const place = facts.push(unknown(`kubewright did not wait for ${lane}`)) - 1;
-      const answered = ask(lane, enough.signal).then((fact) => {
+      const place = facts.push(unknown(`kubewright did not wait for ${hostId}`)) - 1;
+      const answered = ask(hostId, enough.signal).then((fact) => {
         facts[place] = fact;
         if (fact.state === 'known' && fact.value.etcdMembers.state === 'known') wholes.push(fact);
         pending.delete(answered);

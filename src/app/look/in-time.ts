@@ -2,7 +2,7 @@ import type { Host } from '../../hosts/host.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
 import { unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { AwaitedMachines } from './awaited-machines.ts';
 
 /** The time of a command that promises an answer. */
@@ -36,28 +36,28 @@ export class InTime implements Disposable {
     this.#budget = budget;
   }
 
-  askMachine<T>(lane: LaneId, host: Host, question: Question<T>): Promise<Fact<T>> {
-    return this.#ask(lane, question, (within) =>
+  askMachine<T>(hostId: HostId, host: Host, question: Question<T>): Promise<Fact<T>> {
+    return this.#ask(hostId, question, (within) =>
       host.isConnected?.() === true ? { state: 'unknown', why: `it is connected, but slow: no answer ${within}`, code: 'slow' } : unknown(`no answer ${within}`),
     );
   }
 
-  askForCluster<T>(lane: LaneId, question: Question<T>): Promise<Fact<T>> {
-    return this.#ask(lane, question, (within) => unknown(`${lane} did not report the state of the cluster ${within}`));
+  askForCluster<T>(hostId: HostId, question: Question<T>): Promise<Fact<T>> {
+    return this.#ask(hostId, question, (within) => unknown(`${hostId} did not report the state of the cluster ${within}`));
   }
 
   [Symbol.dispose](): void {
     this.#awaited[Symbol.dispose]();
   }
 
-  async #ask<T>(lane: LaneId, question: Question<T>, late: (within: string) => Fact<T>): Promise<Fact<T>> {
+  async #ask<T>(hostId: HostId, question: Question<T>, late: (within: string) => Fact<T>): Promise<Fact<T>> {
     const budget = this.#budget;
-    if (budget === undefined) return this.#awaited.answerOf(lane, question(this.#stop));
+    if (budget === undefined) return this.#awaited.answerOf(hostId, question(this.#stop));
     using watch = new StallWatch(budget.patienceMs);
     this.#watches.add(watch);
     this.#extend([watch], budget);
     try {
-      const fact = await this.#awaited.answerOf(lane, question(AbortSignal.any([this.#stop, watch.signal])));
+      const fact = await this.#awaited.answerOf(hostId, question(AbortSignal.any([this.#stop, watch.signal])));
       this.#extend(this.#watches, budget);
       return fact;
     } catch (error) {

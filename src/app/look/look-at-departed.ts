@@ -23,7 +23,7 @@ export async function lookAtDeparted(
   if (machines.length === 0) return [];
   const fleet = reach(machines);
   const looks = machines.map(async (machine): Promise<readonly ReturnedMachine[]> => {
-    const host = [...fleet].find(([lane]) => lane === machine.name)?.[1];
+    const host = [...fleet].find(([hostId]) => hostId === machine.name)?.[1];
     if (host === undefined) return [];
     const late = AbortSignal.timeout(patienceMs);
     const fact = await observeHost(host, [...joinProbes, ...probes], AbortSignal.any([signal, late])).catch((error: unknown) => {

@@ -4,7 +4,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
 import { unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
@@ -16,18 +16,18 @@ export const HEAD_START_MS = 6000;
 
 /** The result of one look. `V` is the type of the answer about the cluster. */
 export interface Seen<V> {
-  readonly hosts: Readonly<Record<LaneId, Fact<HostFacts>>>;
+  readonly hosts: Readonly<Record<HostId, Fact<HostFacts>>>;
   readonly cluster: Fact<V>;
 }
 
 export interface FleetLook<V> {
-  readonly fleet: ReadonlyMap<LaneId, Host>;
+  readonly fleet: ReadonlyMap<HostId, Host>;
   /** Control planes that may be asked about the cluster. They are nodes of the cluster file, never machines that only look like control planes. */
-  readonly controlPlanes: readonly LaneId[];
+  readonly controlPlanes: readonly HostId[];
   /** Asks a machine for its facts, including `CONTROL_PLANE_TRACES`. */
-  readonly readHost: (lane: LaneId, host: Host, signal: AbortSignal) => Promise<Fact<HostFacts>>;
+  readonly readHost: (hostId: HostId, host: Host, signal: AbortSignal) => Promise<Fact<HostFacts>>;
   /** Asks a control plane about the cluster. */
-  readonly readCluster: (lane: LaneId, host: Host, signal: AbortSignal) => Promise<Fact<V>>;
+  readonly readCluster: (hostId: HostId, host: Host, signal: AbortSignal) => Promise<Fact<V>>;
   readonly signal: AbortSignal;
   /** See `HEAD_START_MS`. Without it, control planes are asked one after another. */
   readonly headStartMs?: number | undefined;
@@ -36,7 +36,7 @@ export interface FleetLook<V> {
   /** Receives a line with the machines that keep the look waiting. */
   readonly onProgress?: ((line: string) => void) | undefined;
   /** Called for each machine when it answers. */
-  readonly onHost?: (lane: LaneId, fact: Fact<HostFacts>) => void;
+  readonly onHost?: (hostId: HostId, fact: Fact<HostFacts>) => void;
 }
 
 type View = Pick<ClusterFacts, 'etcdMembers' | 'via'>;
@@ -48,19 +48,19 @@ type View = Pick<ClusterFacts, 'etcdMembers' | 'via'>;
 export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<Seen<V>> {
   const { fleet, controlPlanes, readHost, onHost } = look;
   using inTime = new InTime(look);
-  const arrivals = new ChannelOf<LaneId>();
-  const stopped: LaneId[] = [];
-  const looks = [...fleet].map(async ([lane, host]): Promise<readonly [LaneId, Fact<HostFacts>]> => {
-    const fact = await inTime.askMachine(lane, host, (signal) => readHost(lane, host, signal));
-    onHost?.(lane, fact);
+  const arrivals = new ChannelOf<HostId>();
+  const stopped: HostId[] = [];
+  const looks = [...fleet].map(async ([hostId, host]): Promise<readonly [HostId, Fact<HostFacts>]> => {
+    const fact = await inTime.askMachine(hostId, host, (signal) => readHost(hostId, host, signal));
+    onHost?.(hostId, fact);
     // Ask those with a running API server first.
-    if (controlPlanes.includes(lane) && fact.state === 'known' && hasControlPlaneFiles(fact.value)) (runsApiServer(fact.value) ? arrivals : stopped).push(lane);
-    return [lane, fact];
+    if (controlPlanes.includes(hostId) && fact.state === 'known' && hasControlPlaneFiles(fact.value)) (runsApiServer(fact.value) ? arrivals : stopped).push(hostId);
+    return [hostId, fact];
   });
   const answers = Promise.all(looks);
   answers.then(
     () => {
-      for (const lane of stopped) arrivals.push(lane);
+      for (const hostId of stopped) arrivals.push(hostId);
       arrivals.end();
     },
     (error: unknown) => arrivals.fail(error),
@@ -70,14 +70,14 @@ export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<S
   return { hosts, cluster: await fromTrusted(first, hosts, look, inTime) };
 }
 
-function askFirst<V extends View>({ fleet, readCluster, headStartMs }: FleetLook<V>, inTime: InTime, lanes: AsyncIterable<LaneId> | Iterable<LaneId>): Promise<Fact<V>> {
-  const ask = (lane: LaneId, enough: AbortSignal): Promise<Fact<V>> => {
-    const host = fleet.get(lane);
-    if (host === undefined) return Promise.resolve(unknown(`${lane} is not in the fleet`));
-    return inTime.askForCluster(lane, (signal) => readCluster(lane, host, AbortSignal.any([signal, enough])));
+function askFirst<V extends View>({ fleet, readCluster, headStartMs }: FleetLook<V>, inTime: InTime, hostIds: AsyncIterable<HostId> | Iterable<HostId>): Promise<Fact<V>> {
+  const ask = (hostId: HostId, enough: AbortSignal): Promise<Fact<V>> => {
+    const host = fleet.get(hostId);
+    if (host === undefined) return Promise.resolve(unknown(`${hostId} is not in the fleet`));
+    return inTime.askForCluster(hostId, (signal) => readCluster(hostId, host, AbortSignal.any([signal, enough])));
   };
   // Ask the next one late: on busy machines, a second look makes the first one slower.
-  return firstWholeAnswer(lanes, ask, headStartMs);
+  return firstWholeAnswer(hostIds, ask, headStartMs);
 }
 
 /** Returns the first answer, unless the CA of its control plane is not the trusted one. That is known only after all machines have answered. */
@@ -85,8 +85,8 @@ async function fromTrusted<V extends View>(first: Fact<V>, hosts: Seen<V>['hosts
   const { trusted, split } = compareAuthorities(hosts, look.controlPlanes);
   if (split.length > 0) return unknown(splitWords(split));
   if (first.state !== 'known' || trusted.includes(first.value.via)) return first;
-  const others = trusted.filter((lane) => {
-    const fact = hosts[lane];
+  const others = trusted.filter((hostId) => {
+    const fact = hosts[hostId];
     return fact?.state === 'known' && hasControlPlaneFiles(fact.value);
   });
   return askFirst(look, inTime, others);

@@ -4,9 +4,9 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { formerMachine } from '../../planners/changes/departures.ts';
-import { lanesToUndo } from '../../planners/changes/sort-changes.ts';
+import { hostsToUndo } from '../../planners/changes/sort-changes.ts';
 import { removalProbes } from '../../planners/removal/remove-node.ts';
 import type { Fleet } from './observe-fleet.ts';
 import { observeSettled } from './observe-settled.ts';
@@ -27,7 +27,7 @@ function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot):
   const { cluster } = snapshot;
   if (cluster.state !== 'known') return [];
   const isBare = (name: string): boolean => {
-    const host = hostOf(snapshot, laneId(name));
+    const host = hostOf(snapshot, toHostId(name));
     return hostTraces({ read: (key) => key.pick({ host, cluster }) }) === 'none';
   };
   const names = new Set<string>(nodes.map(({ name }) => name));
@@ -49,9 +49,9 @@ interface Seen {
 /** Looks again at machines of the file whose nodes leave and join again. */
 async function withMachinesToUndo(cluster: Pick<Cluster, 'nodes'>, snapshot: Snapshot, { probes, ...context }: LeavingContext): Promise<Snapshot> {
   const again: Fleet = new Map(
-    lanesToUndo(cluster, snapshot).flatMap((lane) => {
-      const host = context.fleet.get(lane);
-      return host === undefined ? [] : [[lane, host] as const];
+    hostsToUndo(cluster, snapshot).flatMap((hostId) => {
+      const host = context.fleet.get(hostId);
+      return host === undefined ? [] : [[hostId, host] as const];
     }),
   );
   if (again.size === 0) return snapshot;
@@ -71,10 +71,10 @@ export async function withLeavingMachines(cluster: Pick<Cluster, 'nodes'>, first
   const snapshot = await withMachinesToUndo(cluster, first, context);
   const machines = leavingMachines(cluster, snapshot);
   const inFleet = machines.flatMap(({ name }) => {
-    const host = fleet.get(laneId(name));
-    return host === undefined ? [] : [[laneId(name), host] as const];
+    const host = fleet.get(toHostId(name));
+    return host === undefined ? [] : [[toHostId(name), host] as const];
   });
-  const unreached = machines.filter(({ name }) => !fleet.has(laneId(name)));
+  const unreached = machines.filter(({ name }) => !fleet.has(toHostId(name)));
   const others: Fleet = new Map([...inFleet, ...(reach === undefined || unreached.length === 0 ? [] : reach(unreached))]);
   if (others.size === 0) return { snapshot, fleet };
   const { hosts } = await observeSettled([...removalProbes, ...context.probes.filter(({ probe }) => probe === 'machine')], { ...context, fleet: others, controlPlanes: [] });

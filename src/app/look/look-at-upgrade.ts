@@ -9,7 +9,7 @@ import type { Host } from '../../hosts/host.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
 import { compareVersions, isRelease } from '../../model/kubernetes-version.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { UpgradeInput } from '../../rules/preflight/preflight-input.ts';
 import type { Fleet } from './observe-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
@@ -31,7 +31,7 @@ export async function lookAtUpgrade({ wide, nodes }: Cluster, snapshot: Snapshot
   onProgress(`checking whether the cluster can be upgraded from ${from.slice(1)} to ${to.slice(1)}`);
   const minor = to.slice(1).split('.').slice(0, 2).join('.');
   const seen = nodes.flatMap(({ name, role }) => {
-    const host = hostOfNode(snapshot, name).state === 'known' ? fleet.get(laneId(name)) : undefined;
+    const host = hostOfNode(snapshot, name).state === 'known' ? fleet.get(toHostId(name)) : undefined;
     return host === undefined ? [] : [{ name, role, host }];
   });
   const look = async (host: Host, role: Role): Promise<Observed<UpgradeFacts>> => {

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { printTexts } from '../../facts/probes/file-texts.ts';
 import { encoded, recorded, recordedRequests } from '../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { observeFleet, observeHost } from './observe-fleet.ts';
 import { readingHost } from '../testing/reading-host.ts';
 
@@ -51,9 +51,9 @@ describe('the cluster', () => {
         if (typeof aboutCluster === 'string') return aboutCluster;
         throw aboutCluster;
       });
-      return [laneId(name), host] as const;
+      return [toHostId(name), host] as const;
     });
-    return { asked, cluster: (await observeFleet(new Map(hosts), [], { signal, controlPlanes: controlPlanes.map((name) => laneId(name)) })).cluster };
+    return { asked, cluster: (await observeFleet(new Map(hosts), [], { signal, controlPlanes: controlPlanes.map((name) => toHostId(name)) })).cluster };
   }
 
   it('is asked of control planes as they show themselves, last of one whose API server does not run; no other is asked once one has answered', async () => {
@@ -108,8 +108,8 @@ describe('the cluster', () => {
       wasAsked(worker);
       return answer;
     });
-    const fleet = new Map([away, seeing].map((host) => [laneId(host.target.name), host]));
-    expect(await observeFleet(fleet, [], { signal, controlPlanes: [laneId('cp-1')] })).toMatchObject({ hosts: { away: { state: 'known' } }, cluster: { state: 'known' } });
+    const fleet = new Map([away, seeing].map((host) => [toHostId(host.target.name), host]));
+    expect(await observeFleet(fleet, [], { signal, controlPlanes: [toHostId('cp-1')] })).toMatchObject({ hosts: { away: { state: 'known' } }, cluster: { state: 'known' } });
   });
 
   it('is taken from one that sees the members of etcd, if there is one; else from the first', async () => {

@@ -14,7 +14,7 @@ import type { Host } from '../../hosts/host.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 import { lookAtFleet } from './look-at-fleet.ts';
 import type { FleetLook } from './look-at-fleet.ts';
@@ -24,8 +24,8 @@ import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
 
-/** The machines of one command, by lane. */
-export type Fleet = ReadonlyMap<LaneId, Host>;
+/** The machines of one command, by host. */
+export type Fleet = ReadonlyMap<HostId, Host>;
 
 /** Looks at every host in one round trip each. Reads the cluster in one more, through one of `controlPlanes` that answers. */
 export async function observeFleet(
@@ -35,7 +35,7 @@ export async function observeFleet(
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
   const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);
-  return lookAtFleet({ ...options, fleet, signal, readHost: (_lane, host, stop) => readHost(host, look, stop), readCluster });
+  return lookAtFleet({ ...options, fleet, signal, readHost: (_hostId, host, stop) => readHost(host, look, stop), readCluster });
 }
 
 /** Facts of one host. An unreachable machine is a fact too. */
@@ -74,8 +74,8 @@ function readable<T>(host: Host, parse: () => T): T {
 }
 
 /** Reads the overview from the first of these control planes with a complete answer. */
-export function askForOverview(lanes: readonly LaneId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
-  return firstWholeAnswer(lanes, async (via) => {
+export function askForOverview(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
+  return firstWholeAnswer(hostIds, async (via) => {
     try {
       const answer = await fleet.get(via)?.read(overviewScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
       const seen = answer === undefined ? unknown(`${via} is not in the fleet`) : parseOverviewAnswer(answer, via);
@@ -87,12 +87,12 @@ export function askForOverview(lanes: readonly LaneId[], fleet: Fleet, signal: A
 }
 
 /** Asks these control planes for the members of etcd, until one answers. */
-export async function askForMembers(lanes: readonly LaneId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {
+export async function askForMembers(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {
   const script = etcdScript();
-  const seen = await firstWholeAnswer(lanes, async (lane) => {
+  const seen = await firstWholeAnswer(hostIds, async (hostId) => {
     try {
-      const answer = await fleet.get(lane)?.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
-      return answer === undefined ? unknown(`${lane} is not in the fleet`) : known({ etcdMembers: parseMembers(answer, lane) });
+      const answer = await fleet.get(hostId)?.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
+      return answer === undefined ? unknown(`${hostId} is not in the fleet`) : known({ etcdMembers: parseMembers(answer, hostId) });
     } catch (error) {
       return unseenFact(error, signal);
     }
@@ -101,9 +101,9 @@ export async function askForMembers(lanes: readonly LaneId[], fleet: Fleet, sign
 }
 
 /** Reads the cluster from one control plane. Unknown, with the reason, if it does not answer. */
-export async function readCluster(lane: LaneId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
+export async function readCluster(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
-    return parseCluster(await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane, watchedObjects());
+    return parseCluster(await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), hostId, watchedObjects());
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -10,11 +10,11 @@ import { unseenFact } from './unseen-fact.ts';
 
 const TIMEOUT_MS = 30_000;
 
-/** Tests which API addresses each host reaches. All hosts are asked at once, in one round trip each. Returns facts by lane. */
+/** Tests which API addresses each host reaches. All hosts are asked at once, in one round trip each. Returns facts by host. */
 export async function observeReach(fleet: Fleet, targets: ReachTargets, signal: AbortSignal): Promise<Readonly<Record<string, Fact<ReachFacts>>>> {
   const script = reachScript(targets);
   const names = targets.controlPlanes.map(({ name }) => name);
-  const answers = [...fleet].map(async ([lane, host]) => [lane as string, await readReach(host, script, names, signal)] as const);
+  const answers = [...fleet].map(async ([hostId, host]) => [hostId as string, await readReach(host, script, names, signal)] as const);
   return Object.fromEntries(await Promise.all(answers));
 }
 

@@ -3,7 +3,7 @@ import { hostname, userInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import type { Host, HostRunEvent } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { observeSettled } from './observe-settled.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { PREVIEW } from '../flow/purpose.ts';
@@ -43,7 +43,7 @@ async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
   };
   const lines: string[] = [];
   const snapshot = observeSettled([], {
-    fleet: new Map([[laneId('w-1'), host]]),
+    fleet: new Map([[toHostId('w-1'), host]]),
     controlPlanes: [],
     signal: new AbortController().signal,
     onProgress: (line) => lines.push(line),

@@ -3,7 +3,7 @@ import type { LockFact } from '../../facts/host-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { collectRuns, runningScripts } from '../locks/collect-runs.ts';
 import type { RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
@@ -25,7 +25,7 @@ export interface SettleContext {
 
 /** A look that may ask `controlPlanes` about the cluster. */
 export interface SettledLook extends SettleContext {
-  readonly controlPlanes: readonly LaneId[];
+  readonly controlPlanes: readonly HostId[];
 }
 
 /**
@@ -38,8 +38,8 @@ export async function observeSettled(probes: readonly ProbeRequest[], context: S
   const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: isPreview ? HEAD_START_MS : undefined });
   const running = runningScripts(snapshot);
   // A plan that is only shown may be made during another run while none of its scripts is running. A plan that will run would be stale.
-  const isConcerned = (lane: LaneId): boolean => !isPreview || running.some((script) => script.lane === lane);
-  const [held] = heldByLiveRuns(snapshot).filter(([lane]) => isConcerned(lane));
+  const isConcerned = (hostId: HostId): boolean => !isPreview || running.some((script) => script.hostId === hostId);
+  const [held] = heldByLiveRuns(snapshot).filter(([hostId]) => isConcerned(hostId));
   if (held !== undefined && purpose.kind === 'run' && purpose.takeOver !== undefined) {
     await overtake(purpose.takeOver, snapshot, context);
     return observeSettled(probes, { ...context, purpose: { ...purpose, takeOver: undefined } }, looksLeft);
@@ -48,7 +48,7 @@ export async function observeSettled(probes: readonly ProbeRequest[], context: S
   if (running.length === 0) return snapshot;
   if (isPreview) {
     throw new AppError('locked', 'scripts of an earlier run are still running on the machines', {
-      details: running.map(({ lane, run }) => `${lane}: ${run.stepId}`),
+      details: running.map(({ hostId, run }) => `${hostId}: ${run.stepId}`),
       hint: 'wait, or run kubewright apply, which waits for them and continues',
       retry: 'safe',
     });
@@ -60,16 +60,16 @@ export async function observeSettled(probes: readonly ProbeRequest[], context: S
 
 /** Ends the wait for a machine that keeps reporting scripts. Otherwise it would delay all others forever. */
 function neverSettled(running: readonly RunningScript[]): AppError {
-  const names = [...new Set(running.map(({ lane }) => lane))].join(', ');
+  const names = [...new Set(running.map(({ hostId }) => hostId))].join(', ');
   return new AppError('locked', `${names} still reports running scripts of an earlier run, although they have ended`, {
-    details: running.map(({ lane, run }) => `${lane}: ${run.stepId}`),
+    details: running.map(({ hostId, run }) => `${hostId}: ${run.stepId}`),
     hint: `restart ${names}. If it still reports them, do not trust it, and remove it from the cluster file`,
   });
 }
 
 /** Locks of other runs that are still active. */
-export function heldByLiveRuns(snapshot: Snapshot): readonly (readonly [LaneId, LockFact])[] {
-  return knownHosts(snapshot).flatMap(([lane, { lock }]) => (lock !== undefined && lock.isHeld && !isOursAndDead(lock.owner) ? [[lane, lock] as const] : []));
+export function heldByLiveRuns(snapshot: Snapshot): readonly (readonly [HostId, LockFact])[] {
+  return knownHosts(snapshot).flatMap(([hostId, { lock }]) => (lock !== undefined && lock.isHeld && !isOursAndDead(lock.owner) ? [[hostId, lock] as const] : []));
 }
 
 /** Takes the locks of the run with this ID. Throws `locked` if another run holds a machine. */
@@ -77,6 +77,6 @@ async function overtake(takeOver: string, snapshot: Snapshot, context: SettleCon
   const held = heldByLiveRuns(snapshot);
   const other = held.find(([, { runId }]) => runId !== takeOver);
   if (other !== undefined) throw lockedBy(other[0], other[1], { takes: true });
-  for (const [lane, { owner, runId }] of held) context.onProgress(`${lane}: taking over the lock of run ${runId} by ${owner}`);
+  for (const [hostId, { owner, runId }] of held) context.onProgress(`${hostId}: taking over the lock of run ${runId} by ${owner}`);
   await takeOverLocks(held, context.fleet, context.signal);
 }

@@ -4,7 +4,7 @@ import { statusScript } from '../../facts/observe/status-view.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { pollUntil } from '../../util/poll.ts';
 import { observeStatus } from './observe-status.ts';
 import { readingHost } from '../testing/reading-host.ts';
@@ -34,8 +34,8 @@ function look(
   hosts: readonly Host[],
   { signal = new AbortController().signal, ...time }: { readonly signal?: AbortSignal; readonly patienceMs?: number; readonly mostMs?: number } = {},
 ) {
-  const controlPlanes = hosts.flatMap(({ target: { name } }) => (name.startsWith('cp-') ? [laneId(name)] : []));
-  return observeStatus({ fleet: new Map(hosts.map((host) => [laneId(host.target.name), host])), controlPlanes, probes: () => [], signal, ...time });
+  const controlPlanes = hosts.flatMap(({ target: { name } }) => (name.startsWith('cp-') ? [toHostId(name)] : []));
+  return observeStatus({ fleet: new Map(hosts.map((host) => [toHostId(host.target.name), host])), controlPlanes, probes: () => [], signal, ...time });
 }
 
 describe('observeStatus', () => {

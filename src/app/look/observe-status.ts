@@ -4,7 +4,7 @@ import { parseStatusView, statusScript } from '../../facts/observe/status-view.t
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { lookAtFleet } from './look-at-fleet.ts';
 import type { Seen } from './look-at-fleet.ts';
 import type { Fleet } from './observe-fleet.ts';
@@ -22,9 +22,9 @@ export type StatusSnapshot = Seen<StatusView>;
 export interface StatusLook {
   readonly fleet: Fleet;
   /** Control planes of the cluster file. They may be asked about the cluster. */
-  readonly controlPlanes: readonly LaneId[];
+  readonly controlPlanes: readonly HostId[];
   /** Questions to each machine. */
-  readonly probes: (lane: LaneId) => readonly ProbeRequest[];
+  readonly probes: (hostId: HostId) => readonly ProbeRequest[];
   readonly signal: AbortSignal;
   readonly patienceMs?: number;
   readonly mostMs?: number;
@@ -38,14 +38,14 @@ export function observeStatus({ fleet, controlPlanes, probes, signal, patienceMs
     signal,
     headStartMs: patienceMs,
     budget: { patienceMs, mostMs },
-    readHost: (lane, host, stop) => observeHost(host, [...probes(lane), ...CONTROL_PLANE_TRACES], stop),
+    readHost: (hostId, host, stop) => observeHost(host, [...probes(hostId), ...CONTROL_PLANE_TRACES], stop),
     readCluster: readView,
   });
 }
 
-async function readView(lane: LaneId, host: Host, signal: AbortSignal): Promise<Fact<StatusView>> {
+async function readView(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<StatusView>> {
   try {
-    return parseStatusView(await host.read(statusScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), lane);
+    return parseStatusView(await host.read(statusScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), hostId);
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -1,7 +1,7 @@
 import type { HostTarget } from '../../hosts/host.ts';
 import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Fleet } from './observe-fleet.ts';
 import type { Reach } from './look-at-leaving.ts';
 import { formerTarget, sshTargets } from './ssh-targets.ts';
@@ -31,7 +31,7 @@ export function openFleet(cluster: Cluster, { signal, onlyLooks, sudoPassword, u
   const open = (targets: readonly HostTarget[]): Fleet => {
     const hosts = openSshHosts(targets, { signal, sudoPassword, connectSeconds: onlyLooks === true ? LOOK_CONNECT_SECONDS : undefined });
     opened.push(hosts);
-    return new Map([...hosts.hosts].map(([name, host]) => [laneId(name), host]));
+    return new Map([...hosts.hosts].map(([name, host]) => [toHostId(name), host]));
   };
   return {
     fleet: open(sshTargets(cluster)),

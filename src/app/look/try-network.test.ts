@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { tryNetwork } from './try-network.ts';
 
@@ -32,7 +32,7 @@ async function attempt(on: (name: string, act: Act, interrupt: AbortController) 
         if (act === 'dials') nowMs = dialledAfterMs;
         return act === 'listens' ? LISTENS : act === 'dials' ? REFUSED : '';
       };
-      return [laneId(name), { ...readingHost(name, () => ''), read }] as const;
+      return [toHostId(name), { ...readingHost(name, () => ''), read }] as const;
     }),
   );
   const trying = tryNetwork({ fleet, parts, nodes, signal: interrupt.signal, now: () => nowMs });
@@ -90,7 +90,7 @@ it('sends members no UDP packets, which they never answer', async () => {
       if (script.includes('can_write')) dialled.push(...(script.match(/udp:[\d.]+/g) ?? []));
       return script.includes('bound|') ? 'bound|udp|8472|yes\npid|77\n' : script.includes('can_write') ? 'complete\n' : '';
     });
-  const facts = await tryNetwork({ fleet: new Map(nodes.map(({ name }) => [laneId(name), host(name)])), parts, nodes, signal: new AbortController().signal });
+  const facts = await tryNetwork({ fleet: new Map(nodes.map(({ name }) => [toHostId(name), host(name)])), parts, nodes, signal: new AbortController().signal });
   expect(new Set(dialled)).toEqual(new Set(['udp:127.0.0.21', 'udp:127.0.0.22']));
   expect(facts['w-1']).toMatchObject({ value: { ports: expect.arrayContaining([{ to: 'cp-1', protocol: 'udp', port: 8472, outcome: 'deaf' }]) } });
 });
@@ -108,7 +108,7 @@ async function dialledOf(isFresh: boolean) {
       if (script.includes('can_write') && name === 'cp-2') dials.push(...(script.match(/tcp:10\.0\.0\.1:\d+/g) ?? []));
       return script.includes('can_write') ? 'complete\n' : '';
     });
-  const fleet = new Map(['cp-1', 'cp-2'].map((name) => [laneId(name), host(name)]));
+  const fleet = new Map(['cp-1', 'cp-2'].map((name) => [toHostId(name), host(name)]));
   const facts = await tryNetwork({ fleet, parts: bareParts, nodes: [node('cp-1', '10.0.0.1', isFresh), node('cp-2', '10.0.0.2', true)], signal });
   return { dials: dials.map((dial) => dial.split(':').at(-1)), facts: facts['cp-2'] };
 }

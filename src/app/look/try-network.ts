@@ -11,7 +11,7 @@ import type { Host } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { PortSettings } from '../../model/node-ports.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { Fleet } from './observe-fleet.ts';
 
 /** Short, because machines dial only after all have answered, and listeners end after a fixed time. */
@@ -78,7 +78,7 @@ const newOnes = (nodes: readonly NetworkNode[]): readonly NetworkNode[] => nodes
 const ignore = (): void => undefined;
 
 async function read(fleet: Fleet, name: string, script: string, options: Parameters<Host['read']>[1]): Promise<string> {
-  return (await fleet.get(laneId(name))?.read(script, options)) ?? '';
+  return (await fleet.get(toHostId(name))?.read(script, options)) ?? '';
 }
 
 /** Returns a replacement if the machine fails. Interruptions and defects are thrown again. */

@@ -4,7 +4,7 @@ import type { PlanJson } from '../../contract/plan.ts';
 import { planJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { checkPlan } from '../../plan/check-plan.ts';
-import type { Content, Slot, SlotId, TextRef } from '../../plan/plan.ts';
+import type { Content, Slot, SlotId, TextRef, Relied } from '../../plan/plan.ts';
 import { effectOf } from './step-effect.ts';
 import type { DeployPlan, DeployStep, Gate } from '../../planners/board/step-types.ts';
 
@@ -29,14 +29,19 @@ function textsOf(action: Action): readonly TextRef[] {
 
 /** A plan in the form that commands print. */
 export function toJson(cluster: string, plan: DeployPlan): PlanJson {
-  return planJson({ cluster, desired: plan.desired, basis: plan.basis.map((relied) => ({ ...relied })), steps: plan.steps.map(stepJson), texts: plan.texts });
+  return planJson({ cluster, desired: plan.desired, basis: plan.basis.map(reliedJson), steps: plan.steps.map(stepJson), texts: plan.texts });
+}
+
+/** The JSON calls a host `lane`. */
+function reliedJson({ fact, hostId, digest, shown }: Relied): PlanJson['basis'][number] {
+  return { fact, ...(hostId !== undefined && { lane: hostId }), digest, shown };
 }
 
 function stepJson(step: DeployStep): PlanJson['steps'][number] {
   const { id, on, title, why, needs, takesDown, gates } = step;
   return {
     id,
-    on: { ...on },
+    on: 'hostId' in on ? { lane: on.hostId } : { ...on },
     title,
     why,
     needs,

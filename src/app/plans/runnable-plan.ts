@@ -1,13 +1,13 @@
 import type { Artifact } from '../../artifacts/artifact.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { LaneId, SlotId } from '../../plan/plan.ts';
+import type { HostId, SlotId } from '../../plan/plan.ts';
 import type { RefusedStep } from '../../planners/board/draft-board.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
-import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Cluster } from '../../model/cluster.ts';
 
 /** A plan with everything that is needed to run it. It was made for a cluster file or for the findings of an audit. */
@@ -24,7 +24,7 @@ export interface RunnablePlan {
   /** Paths of other files that nodes get, by the names in the plan. They are sent as they are, because a compressed copy in the cache would stay there. */
   readonly ownFiles?: ReadonlyMap<string, string>;
   /** Control planes for the steps that can run on any healthy one. */
-  readonly controlPlanes: readonly LaneId[];
+  readonly controlPlanes: readonly HostId[];
   /** The state in the cluster file, with which proofs compare the nodes. Repairs have none, because they contain no such proofs. */
   readonly expected: ExpectedCluster | undefined;
   /** Given if the plan needs machines that are not in the cluster file, such as those of nodes that leave. */
@@ -35,6 +35,6 @@ export interface RunnablePlan {
 
 /** The parts of a runnable plan that come from the cluster file. */
 export function runnableFor(cluster: Cluster, { hosts }: Snapshot): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected'> {
-  const { trusted } = compareAuthorities(hosts, controlPlaneLanes(cluster.nodes));
+  const { trusted } = compareAuthorities(hosts, controlPlaneIds(cluster.nodes));
   return { journalName: cluster.wide.name, controlPlanes: trusted, expected: expectedOf(cluster) };
 }

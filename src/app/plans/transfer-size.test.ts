@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { goal } from '../../planners/board/step-types.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -13,7 +13,7 @@ function step(node: string, ...names: readonly string[]): DeployStep {
     id: `${node}/x`,
     title: 'x',
     why: 'x',
-    on: { lane: laneId(node) },
+    on: { hostId: toHostId(node) },
     needs: [],
     provides: [],
     gates: [],

@@ -1,7 +1,7 @@
 import { AppError } from '../../errors/app-error.ts';
 import { API_CLIENTS_SCRIPT, parseApiClients } from '../../facts/api-clients.ts';
 import type { ApiClients } from '../../facts/api-clients.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -46,7 +46,7 @@ interface Wish {
 export async function lookAtWholeCluster(cluster: Cluster, probes: readonly ProbeRequest[], context: SettleContext, { deed, needed }: Wish): Promise<WholeCluster> {
   const { fleet, onProgress, signal } = context;
   onProgress(`looking at ${count(fleet.size, 'machine')}`);
-  const snapshot = await observeSettled(probes, { ...context, controlPlanes: controlPlaneLanes(cluster.nodes) });
+  const snapshot = await observeSettled(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
   refuseUnseenNodes(snapshot.hosts, needed);
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state !== 'known')
@@ -68,7 +68,7 @@ export async function wholeClusterPlan(
   return {
     ...runnableFor(cluster, snapshot),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.
-    controlPlanes: controlPlaneLanes(cluster.nodes).filter((lane) => snapshot.cluster.state === 'known' && lane in snapshot.cluster.value.nodes),
+    controlPlanes: controlPlaneIds(cluster.nodes).filter((hostId) => snapshot.cluster.state === 'known' && hostId in snapshot.cluster.value.nodes),
     fleet,
     plan,
     json: toJson(cluster.wide.name, plan),

@@ -4,7 +4,7 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { doubtLines, refuseDisputed } from './refuse-disputed.ts';
 
 const nodes = [
@@ -20,7 +20,7 @@ function seen(authorities: Readonly<Record<string, string>>, away: readonly stri
   const hosts = nodes.map(({ name }) => {
     const ca = authorities[name];
     const files = ca === undefined ? {} : { [ADMIN_CONF]: file(''), [manifestPath('kube-apiserver')]: file(''), [CLUSTER_CA]: file(ca) };
-    return [laneId(name), away.includes(name) ? unknown('away') : known({ ...bareHost(name), files })] as const;
+    return [toHostId(name), away.includes(name) ? unknown('away') : known({ ...bareHost(name), files })] as const;
   });
   return { hosts: Object.fromEntries(hosts), cluster: unknown('') };
 }

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { compareAuthorities, controlPlaneLanes, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
@@ -11,14 +11,14 @@ import { doubtsAbout, pretendersAmong, splitWords } from '../../rules/evidence/c
  * lists as workers look like control planes.
  */
 export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot): void {
-  const listed = controlPlaneLanes(nodes);
+  const listed = controlPlaneIds(nodes);
   const { split } = compareAuthorities(snapshot.hosts, listed);
   if (split.length > 0)
     throw new AppError('refused', `${splitWords(split)}; nothing was changed`, {
       hint: `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), and find out who changed the one that differs`,
     });
   const pretenders = pretendersAmong(nodes, snapshot);
-  const seen = knownHosts(snapshot).filter(([lane]) => listed.includes(lane));
+  const seen = knownHosts(snapshot).filter(([hostId]) => listed.includes(hostId));
   // A control plane that was not reached may have the cluster. Another check rejects that with a better message.
   if (pretenders.length === 0 || seen.length < listed.length || seen.some(([, host]) => hasControlPlaneFiles(host))) return;
   const isOne = pretenders.length === 1;

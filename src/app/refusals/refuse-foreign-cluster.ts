@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { compareAuthorities, controlPlaneLanes, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
@@ -20,8 +20,8 @@ export const creatorProbes: readonly ProbeRequest[] = [{ probe: 'file', path: KU
 export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Snapshot): void {
   const { cluster, hosts } = snapshot;
   if (cluster.state !== 'known' || APPLIED_SETTINGS in cluster.value.configMaps) return;
-  const { trusted } = compareAuthorities(hosts, controlPlaneLanes(nodes));
-  if (knownHosts(snapshot).some(([lane, host]) => trusted.includes(lane) && hasControlPlaneFiles(host) && hasOwnKubelet(host))) return;
+  const { trusted } = compareAuthorities(hosts, controlPlaneIds(nodes));
+  if (knownHosts(snapshot).some(([hostId, host]) => trusted.includes(hostId) && hasControlPlaneFiles(host) && hasOwnKubelet(host))) return;
   throw new AppError('refused', `${cluster.value.via} belongs to a cluster that kubewright did not create; nothing was changed`, {
     details: [`the cluster has no ConfigMap ${APPLIED_SETTINGS}`, `kubewright did not install ${KUBELET} on any control plane that answered`],
     hint: 'check the addresses in the cluster file. To move from this cluster to kubewright, read docs/migration.md. kubewright audit works on it as it is',

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
-import { livingSnapshot } from '../../planners/testing/running.ts';
+import { runningSnapshot } from '../../planners/testing/running.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { refuseWhatCannotBe } from './refuse-plan.ts';
 
@@ -14,21 +14,21 @@ const cluster = clusterOf({ ...plainEntry, nodes });
 const loaded = { cluster, path: 'cluster.yaml' } as unknown as LoadedCluster;
 
 function without(snapshot: Snapshot, ...names: readonly string[]): Snapshot {
-  const away = names.map((name) => [laneId(name), { state: 'unreachable', why: `${name} did not answer in time`, advice: `next: look at ${name}` }] as const);
+  const away = names.map((name) => [toHostId(name), { state: 'unreachable', why: `${name} did not answer in time`, advice: `next: look at ${name}` }] as const);
   return { ...snapshot, hosts: { ...snapshot.hosts, ...Object.fromEntries(away) } };
 }
 
-function refusalOf(snapshot: Snapshot, obscured?: string): AppError | undefined {
+function refusalOf(snapshot: Snapshot, unobserved?: string): AppError | undefined {
   try {
-    refuseWhatCannotBe(loaded, snapshot, { unsupported: [], obscured });
+    refuseWhatCannotBe(loaded, snapshot, { unsupported: [], unobserved });
     return undefined;
   } catch (error) {
     return error as AppError;
   }
 }
 
-const living = livingSnapshot(cluster);
-const dark: Snapshot = { ...living, cluster: unknown('no control plane answered') };
+const running = runningSnapshot(cluster);
+const dark: Snapshot = { ...running, cluster: unknown('no control plane answered') };
 
 describe('a plan', () => {
   it('is refused for the cluster that cannot be seen, before anybody is taken for a stranger to it', () =>
@@ -41,7 +41,7 @@ describe('a plan', () => {
 
   it('does not blame the file for what is wrong with a machine', () => {
     const refuse = (where: string) => (): void =>
-      refuseWhatCannotBe(loaded, living, { unsupported: [{ where, why: 'its machine is a node of another cluster' }], obscured: undefined });
+      refuseWhatCannotBe(loaded, running, { unsupported: [{ where, why: 'its machine is a node of another cluster' }], unobserved: undefined });
     expect(refuse('node w-1')).toThrow(expect.objectContaining({ hint: 'fix what is listed for each node, then run the command again' }) as Error);
     expect(refuse('spec.endpoint')).toThrow(expect.objectContaining({ hint: expect.stringContaining('change these values in the file back') as string }) as Error);
   });
@@ -59,10 +59,10 @@ describe('a plan', () => {
     }));
 
   it('goes on without a member, and is refused for a machine that is none', () => {
-    expect(refusalOf(without(living, 'w-1'))).toBeUndefined();
-    const { cluster: seen } = living;
+    expect(refusalOf(without(running, 'w-1'))).toBeUndefined();
+    const { cluster: seen } = running;
     const { 'w-1': _other, ...rest } = seen.state === 'known' ? seen.value.nodes : {};
-    const joining: Snapshot = seen.state === 'known' ? { ...living, cluster: { ...seen, value: { ...seen.value, nodes: rest } } } : living;
+    const joining: Snapshot = seen.state === 'known' ? { ...running, cluster: { ...seen, value: { ...seen.value, nodes: rest } } } : running;
     expect(refusalOf(without(joining, 'w-1'))).toMatchObject({ code: 'host-unreachable', message: 'a machine that is not a node yet is unreachable; nothing was changed' });
   });
 });

@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { UnknownFact } from '../../plan/fact.ts';
 import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -15,7 +15,7 @@ import { refuseDuringCaRotation } from './refuse-during-ca-rotation.ts';
 export function refuseWhatCannotBe(
   { cluster, path, edited }: LoadedCluster,
   snapshot: Snapshot,
-  { unsupported, obscured, plan }: Pick<DeployAnswer, 'unsupported' | 'obscured'> & Partial<Pick<DeployAnswer, 'plan'>>,
+  { unsupported, unobserved, plan }: Pick<DeployAnswer, 'unsupported' | 'unobserved'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
     throw new AppError('refused', `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`, {
@@ -26,10 +26,10 @@ export function refuseWhatCannotBe(
   const { members, strangers } = unseenMachines({ cluster }, snapshot);
   const isKnown = snapshot.cluster.state === 'known';
   // In this case, the members are not known.
-  if (obscured !== undefined) {
+  if (unobserved !== undefined) {
     const why = snapshot.cluster.state === 'known' ? [] : [snapshot.cluster.why];
     const unseen = unseenLines([...members, ...strangers]);
-    throw new AppError('cluster-unreachable', `${obscured}; nothing was changed`, {
+    throw new AppError('cluster-unreachable', `${unobserved}; nothing was changed`, {
       details: [...why, ...unseen],
       hint: `${unseen.length > 0 ? 'fix what is listed for each machine' : 'start a control plane, or check its kubelet and etcd'}, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
     });
@@ -79,7 +79,7 @@ export interface UnseenMachines {
 export function unseenMachines({ cluster }: Pick<LoadedCluster, 'cluster'>, snapshot: Snapshot): UnseenMachines {
   const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const unseen = cluster.nodes.flatMap(({ name }) => {
-    const fact = snapshot.hosts[laneId(name)];
+    const fact = snapshot.hosts[toHostId(name)];
     return fact !== undefined && fact.state !== 'known' ? [{ name, fact }] : [];
   });
   const of = (isMember: boolean): readonly UnknownFact[] => unseen.filter(({ name }) => name in nodes === isMember).map(({ fact }) => fact);

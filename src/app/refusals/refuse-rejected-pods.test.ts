@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { goal } from '../../planners/board/step-types.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { refuseRejectedPods } from './refuse-rejected-pods.ts';
 
 const stepOf = (action: Action): DeployStep => ({
-  ...{ id: 'cluster/dns', title: '', why: '', on: { lane: laneId('cp-1') }, needs: [], provides: [], gates: [] },
+  ...{ id: 'cluster/dns', title: '', why: '', on: { hostId: toHostId('cp-1') }, needs: [], provides: [], gates: [] },
   actions: [goal(action)],
 });
 const restart = stepOf({ kind: 'workload-restarted', workload: 'kube-system/Deployment/coredns', digest: 'd' });

@@ -3,7 +3,7 @@ import { minorOf } from '../../catalogue/catalogue.ts';
 import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { planClusterReset } from './plan-cluster-reset.ts';
 import type { PlannedReset } from './plan-cluster-reset.ts';
@@ -41,7 +41,7 @@ const worlds: Readonly<Record<string, (name: string) => string>> = {
 };
 
 async function planOn(world: Readonly<Record<string, keyof typeof worlds>>, allowed: readonly { code: string; node?: string }[] = []): Promise<PlannedReset | AppError> {
-  const fleet = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, () => worlds[world[name] ?? 'deployed']!(name))] as const));
+  const fleet = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => worlds[world[name] ?? 'deployed']!(name))] as const));
   return planClusterReset(loaded, { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed }).catch((error: unknown) => {
     if (error instanceof AppError) return error;
     throw error;
@@ -83,7 +83,7 @@ describe('a plan that takes a cluster from its machines', () => {
     [{ code: 'reset', node: 'other' }, '--allow reset=other does not name the cluster of the file, demo'],
   ])('takes no consent but its own, and asks no machine before it says so: %j', async (consent, message) => {
     const asked: string[] = [];
-    const nobody = new Map(demoCluster.nodes.map(({ name }) => [laneId(name), readingHost(name, () => String(asked.push(name)))] as const));
+    const nobody = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => String(asked.push(name)))] as const));
     const planning = planClusterReset(loaded, { fleet: nobody, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [consent] });
     await expect(planning).rejects.toMatchObject({ code: 'usage', message });
     expect(asked).toEqual([]);

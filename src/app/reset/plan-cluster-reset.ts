@@ -1,9 +1,9 @@
 import { AppError } from '../../errors/app-error.ts';
-import { controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { planReset, resetProbes } from '../../planners/reset/plan-reset.ts';
 import type { ResetAnswer } from '../../planners/reset/plan-reset.ts';
 import { quote } from '../../shell/quote.ts';
@@ -70,15 +70,15 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
 function chosen(
   cluster: LoadedCluster['cluster'],
   { fleet, only }: ResetContext,
-): Pick<LoadedCluster, 'cluster'> & { readonly fleet: Fleet; readonly controlPlanes: readonly LaneId[] } {
-  if (only === undefined) return { cluster, fleet, controlPlanes: controlPlaneLanes(cluster.nodes) };
+): Pick<LoadedCluster, 'cluster'> & { readonly fleet: Fleet; readonly controlPlanes: readonly HostId[] } {
+  if (only === undefined) return { cluster, fleet, controlPlanes: controlPlaneIds(cluster.nodes) };
   const unknown = only.find((name) => cluster.nodes.every((node) => node.name !== name));
   if (unknown !== undefined) throw new AppError('usage', `the cluster file has no node ${unknown}`, { hint: `add its address: --node ${unknown}=ADDRESS` });
-  const controlPlanes = controlPlaneLanes(cluster.nodes.filter(({ name }) => !only.includes(name)));
-  const lanes = new Set([...controlPlanes, ...only.map(laneId)]);
+  const controlPlanes = controlPlaneIds(cluster.nodes.filter(({ name }) => !only.includes(name)));
+  const hostIds = new Set([...controlPlanes, ...only.map(toHostId)]);
   return {
     cluster: { ...cluster, nodes: cluster.nodes.filter(({ name }) => only.includes(name)) },
-    fleet: new Map([...fleet].filter(([lane]) => lanes.has(lane))),
+    fleet: new Map([...fleet].filter(([hostId]) => hostIds.has(hostId))),
     controlPlanes,
   };
 }
@@ -88,7 +88,7 @@ function refuseMembers(
   loaded: LoadedCluster,
   { only: names = [], added = [] }: Pick<ResetContext, 'only' | 'added'>,
   { cluster }: Snapshot,
-  controlPlanes: readonly LaneId[],
+  controlPlanes: readonly HostId[],
 ): void {
   const { path } = loaded;
   if (cluster.state !== 'known') {
@@ -128,9 +128,9 @@ function removalOf(path: string, names: readonly string[], added: readonly strin
 
 /** Rejects `--allow` values that do not fit the cluster file, because they were probably meant for something else. Called before any machine is asked. */
 function checkConsents(allowed: readonly Consent[], { wide, nodes }: LoadedCluster['cluster'], subjects: readonly string[]): void {
-  const strange = allowed.find(({ code, node }) => node === undefined || !resetConsents.some((known) => known === code));
-  if (strange !== undefined)
-    throw new AppError('usage', `reset does not know --allow ${wordsOfConsent(strange)}`, {
+  const unexpected = allowed.find(({ code, node }) => node === undefined || !resetConsents.some((known) => known === code));
+  if (unexpected !== undefined)
+    throw new AppError('usage', `reset does not know --allow ${wordsOfConsent(unexpected)}`, {
       hint: 'use reset=CLUSTER, unreachable=NODE, left-behind=NODE or containers=NODE',
     });
   const ofOther = allowed.find(({ code, node }) => code === 'reset' && !subjects.includes(node ?? ''));
@@ -173,7 +173,7 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
 
 function refuseUnseen(cluster: LoadedCluster['cluster'], hosts: RunnablePlan['snapshot']['hosts'], allowed: readonly Consent[]): void {
   const unseen = cluster.nodes.flatMap(({ name }) => {
-    const fact = hosts[laneId(name)];
+    const fact = hosts[toHostId(name)];
     return fact === undefined || fact.state === 'known' || isAllowed(allowed, 'unreachable', name) ? [] : [{ name, fact }];
   });
   if (unseen.length === 0) return;

@@ -3,7 +3,7 @@ import { configuredVersionKey } from '../../facts/node-versions.ts';
 import type { Features } from '../../model/features.ts';
 import { compareVersions, minorsBetween } from '../../model/kubernetes-version.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { defaultsOfCluster } from '../../planners/changes/cluster-record.ts';
 import { listChanges } from '../../planners/changes/list-changes.ts';
 import { DraftBoard } from '../../planners/board/draft-board.ts';
@@ -14,7 +14,7 @@ import type { OpenedBackup } from './open-backup.ts';
 /** The cluster of a backup as a board shows it. Machines and add-ons are left out. */
 function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
   const facts: ClusterFacts = {
-    ...{ via: laneId(''), uid, version: '', nodes: {}, configMaps, apiEndpoints: [] },
+    ...{ via: toHostId(''), uid, version: '', nodes: {}, configMaps, apiEndpoints: [] },
     ...{ etcdMembers: known([]), workloads: {}, bootstrapTokens: [] },
   };
   return new DraftBoard({ hosts: {}, cluster: known(facts) });

@@ -4,7 +4,7 @@ import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { CLUSTER_CA, KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { bareMachines } from '../../planners/testing/deploy-input.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { JOIN_MARK, RESTORE_MARK } from '../../shell/remote-paths.ts';
@@ -23,7 +23,7 @@ const member = (name: string) => ({ id: name, name, isLearner: false });
 /** Bare machines with these additional facts. */
 function seen(hosts: Readonly<Record<string, Partial<HostFacts>>>): Snapshot {
   const changed = Object.entries(hosts).map(([name, facts]) => {
-    const host = bare.hosts[laneId(name)];
+    const host = bare.hosts[toHostId(name)];
     if (host?.state !== 'known') throw new Error(`there is no ${name}`);
     return [name, known({ ...host.value, ...facts, files: { ...host.value.files, ...facts.files } })] as const;
   });

@@ -2,7 +2,7 @@ import type { BackupFileJson } from '../../contract/backup.ts';
 import { backupManifestJson } from '../../contract/backup.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { BACKUP_TIMEOUT_MS } from '../../shell/backup-shell.ts';
 import { sendSnapshot } from '../../shell/snapshot-shell.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -31,7 +31,7 @@ export interface OpenSnapshotRequest {
 /** Reads a snapshot and its keys from a control plane, and checks them like a backup. The same snapshot always gives the same backup, so that an interrupted restore continues. */
 export async function openSnapshot({ name, loaded, fleet, signal, onProgress }: OpenSnapshotRequest): Promise<OpenedBackup> {
   const node = ADDRESS.exec(name)?.[1] ?? '';
-  const host = fleet.get(laneId(node));
+  const host = fleet.get(toHostId(node));
   if (host === undefined)
     throw new AppError('usage', `${name} names no machine of ${loaded.path}`, { hint: 'kubewright backup list prints the names of all snapshots. For a file, write ./FILE' });
   const all = await snapshotsOn(host, signal);

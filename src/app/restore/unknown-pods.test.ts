@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Host } from '../../hosts/host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { unknownPods } from './unknown-pods.ts';
 
 const { signal } = new AbortController();
@@ -12,8 +12,8 @@ const pod = (namespace: string, name: string, source = 'api'): object => ({
   annotations: { 'kubernetes.io/config.source': source },
 });
 
-function hostOf(name: string, answer: () => Promise<string>): readonly [ReturnType<typeof laneId>, Host] {
-  return [laneId(name), { target: { name }, read: answer } as unknown as Host];
+function hostOf(name: string, answer: () => Promise<string>): readonly [ReturnType<typeof toHostId>, Host] {
+  return [toHostId(name), { target: { name }, read: answer } as unknown as Host];
 }
 
 it('names the running pods that nothing in the backup starts again, by node', async () => {

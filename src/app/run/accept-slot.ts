@@ -5,13 +5,13 @@ import { AppError } from '../../errors/app-error.ts';
 import type { ActionEvent } from '../../engine/ports.ts';
 import type { HostRunEvent } from '../../hosts/host.ts';
 import { acceptReported } from '../../model/reported.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 
 type FromHost = Extract<HostRunEvent, { readonly type: 'slot.provided' }>;
 
 /** Checks the value that a node provides for a slot, before other nodes get it. Throws `answer-rejected` if it is of another kind. */
-export function acceptSlot(node: LaneId, step: DeployStep, { slot: name, bytes }: FromHost): Extract<ActionEvent, { readonly type: 'slot.provided' }> {
+export function acceptSlot(node: HostId, step: DeployStep, { slot: name, bytes }: FromHost): Extract<ActionEvent, { readonly type: 'slot.provided' }> {
   const { slot, value } = providedBy(step, name);
   const text = acceptReported(value, textOf(bytes), { node, what: `a value for the slot ${slot.slot}` });
   return { type: 'slot.provided', slot: slot.slot, bytes: Buffer.from(text) };

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { RunEvent } from '../../engine/events.ts';
 import { bareHost } from '../../facts/bare-host.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { applyCluster } from './apply-cluster.ts';
 import type { ApplyOutcome } from './apply-cluster.ts';
@@ -15,7 +15,7 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
 
-const LANE = laneId('cp-1');
+const HOST_ID = toHostId('cp-1');
 let state: string;
 beforeEach(() => {
   state = mkdtempSync(join(tmpdir(), 'apply-'));
@@ -31,14 +31,14 @@ const plan: DeployPlan = {
   desired: 'd',
   basis: [],
   texts: {},
-  steps: [{ id: 'cp-1/prepare', title: 'prepare the machine', why: 'not yet', on: { lane: LANE }, needs: [], provides: [], gates: [], actions: [removal] }],
+  steps: [{ id: 'cp-1/prepare', title: 'prepare the machine', why: 'not yet', on: { hostId: HOST_ID }, needs: [], provides: [], gates: [], actions: [removal] }],
 };
 
 /** A plan for one machine, made with the current state of the machine's lock. */
 function planFor(machine: LockableHost): RunnablePlan {
   const { holder, isHeld } = machine;
-  const facts = { ...bareHost(LANE, []), lock: holder && { ...holder, isHeld } };
-  const snapshot = { hosts: { [LANE]: known(facts) }, cluster: unknown('none') };
+  const facts = { ...bareHost(HOST_ID, []), lock: holder && { ...holder, isHeld } };
+  const snapshot = { hosts: { [HOST_ID]: known(facts) }, cluster: unknown('none') };
   return {
     ...runnableFor(demoCluster, snapshot),
     plan,
@@ -61,7 +61,7 @@ function machineWithRuns(): { readonly machine: LockableHost; readonly ran: stri
   };
   const apply = (planned: RunnablePlan, warnings: string[] = []): Promise<ApplyOutcome> =>
     applyCluster(planned, {
-      fleet: new Map([[LANE, host]]),
+      fleet: new Map([[HOST_ID, host]]),
       command: 'apply',
       signal: new AbortController().signal,
       emit: () => undefined,

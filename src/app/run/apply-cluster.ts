@@ -12,8 +12,8 @@ import { packedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import type { LaneId } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { leftOutOf } from '../../planners/board/step-types.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { ClusterReader } from '../look/cluster-reader.ts';
@@ -34,7 +34,7 @@ import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
 
 /** Maximum number of hosts that work in parallel. More would not be faster over one uplink. */
-const LANES = 32;
+const PARALLEL_STEPS = 32;
 const GATE_EVERY_MS = 250;
 
 export interface ApplyContext {
@@ -89,7 +89,7 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
       signal: context.signal,
       ...(context.hardSignal !== undefined && { hardSignal: context.hardSignal }),
       emit,
-      limits: { lanes: LANES },
+      limits: { parallel: PARALLEL_STEPS },
       gateEveryMs: GATE_EVERY_MS,
       deadlineMs: ({ deadlineMs }) => scaled(deadlineMs),
       slotsOf,
@@ -118,8 +118,8 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
   const reader = new ClusterReader(fleet, controlPlanes, snapshot, pollClock);
   const exchange = new FileExchange({
     runId,
-    neighbours: new Map(expected?.nodes.map(({ name, address, zone }) => [laneId(name), { address, zone }])),
-    wanted: new Map([...wantedFiles(planned.plan)].map(([file, { lanes }]) => [file, lanes])),
+    neighbours: new Map(expected?.nodes.map(({ name, address, zone }) => [toHostId(name), { address, zone }])),
+    wanted: new Map([...wantedFiles(planned.plan)].map(([file, { hostIds }]) => [file, hostIds])),
     packing: packingOf(context, hardSignal),
     onWarning,
   });
@@ -128,12 +128,12 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
   let locked: FleetLock | undefined;
   return {
     pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { except: leftOutOf(pool), onWaiting }),
-    isInPool: (pool, lane) => controlPlanes.includes(lane) && lane !== leftOutOf(pool),
-    run: (lane, step, run) => {
-      const host = fleet.get(lane);
-      if (host === undefined) throw new AppError('internal', `${lane} is not in the fleet`);
+    isInPool: (pool, hostId) => controlPlanes.includes(hostId) && hostId !== leftOutOf(pool),
+    run: (hostId, step, run) => {
+      const host = fleet.get(hostId);
+      if (host === undefined) throw new AppError('internal', `${hostId} is not in the fleet`);
       return runStepOn(
-        lane,
+        hostId,
         step,
         {
           host,
@@ -145,18 +145,18 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
           upcoming: upcoming.get(step.id) ?? [],
           cluster: expected?.name,
         },
-        { ...run, fence: locked?.fenceOf(lane) ?? run.fence },
+        { ...run, fence: locked?.fenceOf(hostId) ?? run.fence },
       );
     },
     explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes }),
     judge: (gate, signal) => judgeGate(gate, { fleet, expected, reader }, signal),
-    lock: async (lanes, signal) => {
-      const reachable = new Set(knownHosts(planned.snapshot).map(([lane]) => lane));
-      const wanted = new Set<LaneId>([...lanes, ...reader.controlPlanes].filter((lane) => reachable.has(lane)));
+    lock: async (hostIds, signal) => {
+      const reachable = new Set(knownHosts(planned.snapshot).map(([hostId]) => hostId));
+      const wanted = new Set<HostId>([...hostIds, ...reader.controlPlanes].filter((hostId) => reachable.has(hostId)));
       locked = await lockFleet(
         {
           fleet,
-          lanes: [...wanted],
+          hostIds: [...wanted],
           runId,
           seen: seenTokens(planned),
           ...(onProgress !== undefined && { onWaiting: onProgress }),
@@ -170,8 +170,8 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
 }
 
 /** Token of the last lock on each host that reports one. */
-function seenTokens({ snapshot }: RunnablePlan): ReadonlyMap<LaneId, number> {
-  return new Map(knownHosts(snapshot).flatMap(([lane, { lock }]) => (lock === undefined ? [] : [[lane, lock.token] as const])));
+function seenTokens({ snapshot }: RunnablePlan): ReadonlyMap<HostId, number> {
+  return new Map(knownHosts(snapshot).flatMap(([hostId, { lock }]) => (lock === undefined ? [] : [[hostId, lock.token] as const])));
 }
 
 /** If several exit codes apply, the first of these wins. */
@@ -185,5 +185,5 @@ function exitCodeOf(result: RunResult, { refused }: RunnablePlan): number {
 }
 
 export function trafficOf(fleet: Fleet): readonly HostTraffic[] {
-  return [...fleet].map(([lane, host]) => ({ host: lane, ...host.traffic() }));
+  return [...fleet].map(([hostId, host]) => ({ host: hostId, ...host.traffic() }));
 }

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { troubleAnswer } from '../../facts/diagnosis/testing/trouble-answer.ts';
 import type { Host } from '../../hosts/host.ts';
 import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { explainFailures } from './explain-failure.ts';
 
@@ -18,9 +18,9 @@ const unknownFlag = troubleAnswer({
   kubeletflags: '/etc/default/kubelet:--container-runtime\n',
 });
 
-function explained(hosts: Readonly<Record<string, Host>>, error = failure, { deadlineMs = 5000, lane = 'w-1' } = {}): Promise<AppError> | undefined {
-  const fleet = new Map(Object.entries(hosts).map(([name, host]) => [laneId(name), host]));
-  return explainFailures({ fleet, controlPlanes: () => [laneId('cp-1')], deadlineMs }).look(laneId(lane), error, NEVER);
+function explained(hosts: Readonly<Record<string, Host>>, error = failure, { deadlineMs = 5000, hostId = 'w-1' } = {}): Promise<AppError> | undefined {
+  const fleet = new Map(Object.entries(hosts).map(([name, host]) => [toHostId(name), host]));
+  return explainFailures({ fleet, controlPlanes: () => [toHostId('cp-1')], deadlineMs }).look(toHostId(hostId), error, NEVER);
 }
 
 it('puts the cause and its remedy first, and what programs said behind them', async () => {
@@ -64,7 +64,7 @@ it('looks at the nodes that a wait names as missing, not at those that are ready
   });
   const asked: string[] = [];
   const host = (name: string): Host => readingHost(name, () => (asked.push(name), name === 'w-2' ? unknownFlag : troubleAnswer({})));
-  const error = await explained({ 'cp-1': host('cp-1'), 'w-1': host('w-1'), 'w-2': host('w-2') }, waited, { lane: 'cp-1' });
+  const error = await explained({ 'cp-1': host('cp-1'), 'w-1': host('w-1'), 'w-2': host('w-2') }, waited, { hostId: 'cp-1' });
   expect(error?.found).toEqual({ code: 'kubelet-flags', node: 'w-2' });
   expect(error?.message).toContain('the kubelet of w-2');
 });
@@ -75,7 +75,7 @@ it('asks the cluster which of many awaited nodes are not Ready, and tells why', 
   const notReady = troubleAnswer({ conditions: 'w-9|Ready|KubeletNotReady|"container runtime network not ready"\n' });
   const asked: string[] = [];
   const hosts = names.map((name) => [name, readingHost(name, () => (asked.push(name), name === 'cp-1' ? notReady : troubleAnswer({})))] as const);
-  const error = await explained(Object.fromEntries(hosts), waited, { lane: 'cp-1' });
+  const error = await explained(Object.fromEntries(hosts), waited, { hostId: 'cp-1' });
   expect(asked).toEqual(['cp-1', 'w-9']);
   expect(error).toMatchObject({ message: 'w-9 is not Ready: container runtime network not ready', found: { code: 'node-not-ready', node: 'w-9' } });
 });

@@ -6,8 +6,8 @@ import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
 import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
-import type { LaneId } from '../../plan/plan.ts';
-import type { FailureScene } from '../../rules/diagnosis/cause.ts';
+import type { HostId } from '../../plan/plan.ts';
+import type { FailureEvidence } from '../../rules/diagnosis/cause.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines } from '../../rules/diagnosis/trouble-lines.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
@@ -30,23 +30,23 @@ const NOTHING_SEEN = { warnings: [], conditions: [] } as const;
 export interface FailureWorld {
   readonly fleet: Fleet;
   /** Control planes that can show the cluster, the most likely one first. */
-  readonly controlPlanes: () => readonly LaneId[];
+  readonly controlPlanes: () => readonly HostId[];
   readonly deadlineMs?: number;
 }
 
 /** Looks at the nodes of a failure and, through a control plane, at the cluster. If nothing is seen in time, the error stays as it is. */
 export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEADLINE_MS) }: FailureWorld): Explainer {
-  const look: Explainer['look'] = (lane, error, signal) => {
+  const look: Explainer['look'] = (hostId, error, signal) => {
     if (!isAboutNode(error)) return undefined;
     const inTime = AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);
-    const looks = new Map<LaneId, Promise<TroubleFacts | undefined>>();
-    const lookOnce = (node: LaneId): Promise<TroubleFacts | undefined> => {
+    const looks = new Map<HostId, Promise<TroubleFacts | undefined>>();
+    const lookOnce = (node: HostId): Promise<TroubleFacts | undefined> => {
       const look = looks.get(node) ?? lookAt(fleet.get(node), inTime);
       looks.set(node, look);
       return look;
     };
-    const witness = controlPlanes().find((each) => fleet.has(each));
-    return explain(error, lane, { named: nodesIn(error, lane, [...fleet.keys()]), witness, look: lookOnce });
+    const observer = controlPlanes().find((each) => fleet.has(each));
+    return explain(error, hostId, { named: nodesIn(error, hostId, [...fleet.keys()]), observer, look: lookOnce });
   };
   return { mostMs: deadlineMs, look };
 }
@@ -57,41 +57,41 @@ function isAboutNode({ code, message }: AppError): boolean {
 }
 
 /** Other nodes that the error mentions, except those that it reports as healthy. */
-function nodesIn({ message, details }: AppError, lane: LaneId, lanes: readonly LaneId[]): readonly LaneId[] {
+function nodesIn({ message, details }: AppError, hostId: HostId, hostIds: readonly HostId[]): readonly HostId[] {
   const words = new Set([message, ...details].filter((line) => !IS_WELL.test(line)).flatMap((line) => line.split(/[^\w.-]+/)));
-  return lanes.filter((each) => each !== lane && words.has(each));
+  return hostIds.filter((each) => each !== hostId && words.has(each));
 }
 
 interface Looks {
-  readonly named: readonly LaneId[];
-  readonly witness: LaneId | undefined;
-  readonly look: (node: LaneId) => Promise<TroubleFacts | undefined>;
+  readonly named: readonly HostId[];
+  readonly observer: HostId | undefined;
+  readonly look: (node: HostId) => Promise<TroubleFacts | undefined>;
 }
 
-async function explain(error: AppError, lane: LaneId, looks: Looks): Promise<AppError> {
-  const scenes = await scenesOf(error, lane, looks);
-  const cause = findCause(scenes);
+async function explain(error: AppError, hostId: HostId, looks: Looks): Promise<AppError> {
+  const allEvidence = await evidenceOf(error, hostId, looks);
+  const cause = findCause(allEvidence);
   const { code, message, hint, retry, details } = error;
-  if (cause === undefined) return new AppError(code, message, { hint, retry, details: [...details, ...scenes.flatMap(troubleLines)], cause: error });
+  if (cause === undefined) return new AppError(code, message, { hint, retry, details: [...details, ...allEvidence.flatMap(troubleLines)], cause: error });
   const found = { code: cause.code, node: cause.node };
   return new AppError(code, cause.what, { hint: cause.remedy, retry, details: [message, ...cause.seen, ...details], found, cause: error });
 }
 
 /** A wait for many nodes names all of them. The cluster shows which ones have problems. */
-async function scenesOf(error: AppError, lane: LaneId, { named, witness, look }: Looks): Promise<readonly FailureScene[]> {
-  const [own, seen] = await Promise.all([look(lane), witness === undefined ? undefined : look(witness)]);
+async function evidenceOf(error: AppError, hostId: HostId, { named, observer, look }: Looks): Promise<readonly FailureEvidence[]> {
+  const [own, seen] = await Promise.all([look(hostId), observer === undefined ? undefined : look(observer)]);
   const cluster = [seen, own].find((facts) => facts !== undefined && facts.warnings.length + facts.conditions.length > 0);
   const ill = new Set(cluster?.conditions.map(({ node }) => node));
   const others = (named.some((node) => ill.has(node)) ? named.filter((node) => ill.has(node)) : named).slice(0, MOST_NODES);
-  const nodes = error.code === 'gate-closed' && others.length > 0 ? others : [lane, ...others];
+  const nodes = error.code === 'gate-closed' && others.length > 0 ? others : [hostId, ...others];
   const hasWaited = [error.message, ...error.details].some((line) => HAS_WAITED.test(line));
-  const scenes = nodes.map(async (node): Promise<readonly FailureScene[]> => {
+  const allEvidence = nodes.map(async (node): Promise<readonly FailureEvidence[]> => {
     const facts = await look(node);
     if (facts === undefined) return [];
     const { warnings, conditions } = hasWaited ? (cluster ?? facts) : NOTHING_SEEN;
-    return [{ node, output: node === lane ? [error.message, ...error.details] : [], facts: { ...facts, warnings, conditions } }];
+    return [{ node, output: node === hostId ? [error.message, ...error.details] : [], facts: { ...facts, warnings, conditions } }];
   });
-  return (await Promise.all(scenes)).flat();
+  return (await Promise.all(allEvidence)).flat();
 }
 
 /** Undefined if the machine does not answer in time, or if its answer cannot be parsed. */

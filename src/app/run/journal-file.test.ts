@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { EventBody, RunEvent } from '../../engine/events.ts';
 import { hasFinished, suspectsIn } from '../../engine/journal.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { listJournals, openJournal, readJournal } from './journal-file.ts';
 
 let directory: string;
 beforeEach(() => (directory = join(mkdtempSync(join(tmpdir(), 'journal-')), 'demo')));
 afterEach(() => rmSync(join(directory, '..'), { recursive: true }));
 
-const of = { step: 'cp-1/init', title: 'Initialise', node: laneId('cp-1') };
+const of = { step: 'cp-1/init', title: 'Initialise', node: toHostId('cp-1') };
 const bodies: readonly EventBody[] = [
   { type: 'run.started', runId: 'r1', steps: 2 },
   { type: 'step.started', ...of },
   { type: 'transfer.progressed', ...of, sentBytes: 1, totalBytes: 2 },
   { type: 'step.finished', ...of, durationMs: 5 },
-  { type: 'step.started', step: 'cp-2/join', title: 'Join', node: laneId('cp-2') },
+  { type: 'step.started', step: 'cp-2/join', title: 'Join', node: toHostId('cp-2') },
 ];
 const events = bodies.map((body, index): RunEvent => ({ seq: index + 1, time: '2026-01-01T00:00:00.000Z', ...body }));
 const run = { startedAt: new Date('2026-01-01T00:00:00Z'), runId: 'r1' };

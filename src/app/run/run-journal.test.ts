@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { EventBody, RunEvent } from '../../engine/events.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { listJournals, readJournal } from './journal-file.ts';
 import { lastRun, leftByLastRun, startJournal } from './run-journal.ts';
 
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-const join2 = { step: 'cp-2/join', title: 'Join', node: laneId('cp-2') };
+const join2 = { step: 'cp-2/join', title: 'Join', node: toHostId('cp-2') };
 const begun: EventBody = { type: 'step.started', ...join2 };
 const left: EventBody = { type: 'step.failed', ...join2, code: 'interrupted', message: '', hint: '', details: [] };
 const over: EventBody = { type: 'run.finished', result: 'succeeded', stepsRun: 1, durationMs: 1 };

@@ -7,7 +7,7 @@ import { SlotStore } from '../../engine/outputs.ts';
 import type { Blob, Host, HostRunEvent, RunRequest } from '../../hosts/host.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Slot } from '../../plan/plan.ts';
-import { laneId, slotId } from '../../plan/plan.ts';
+import { toHostId, slotId } from '../../plan/plan.ts';
 import { goal, means } from '../../planners/board/step-types.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 import { privateKeyOf } from '../../sim/pki-texts.ts';
@@ -17,7 +17,7 @@ import { runStepOn } from './run-step-on-host.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { NO_PACKING } from '../../artifacts/packed-artifacts.ts';
 
-const lane = laneId('cp-1');
+const hostId = toHostId('cp-1');
 const signal = new AbortController().signal;
 const fence = { runId: 'r1', token: 1 };
 const TEXT = 'net.x = 1\n';
@@ -33,7 +33,7 @@ function stepOf(actions: readonly Action[], provides: readonly Slot[] = []): Dep
     id: 'cp-1/x',
     title: 'x',
     why: 'x',
-    on: { lane },
+    on: { hostId },
     needs: [],
     provides: provides.map(({ slot }) => slot),
     gates: [],
@@ -87,7 +87,7 @@ async function run(
   };
   const events: ActionEvent[] = [];
   try {
-    for await (const event of runStepOn(lane, step, world, { outputs, fence, signal })) events.push(event);
+    for await (const event of runStepOn(hostId, step, world, { outputs, fence, signal })) events.push(event);
     return { events, error: undefined };
   } catch (error) {
     if (error instanceof AppError) return { events, error };

@@ -8,7 +8,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { ActionEvent, RunFence, Outputs } from '../../engine/ports.ts';
 import type { Host, RunRequest } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
@@ -41,11 +41,11 @@ export interface StepRun {
 }
 
 /** Runs a step on its host. Uploads what it needs, then runs all its actions as one script in one round trip. Throws `step-failed` or `drifted`. */
-export async function* runStepOn(lane: LaneId, step: DeployStep, world: StepWorld, run: StepRun): AsyncGenerator<ActionEvent> {
+export async function* runStepOn(hostId: HostId, step: DeployStep, world: StepWorld, run: StepRun): AsyncGenerator<ActionEvent> {
   const blobs = step.actions.flatMap(({ action }) => kindOf(action).blobs());
-  if (blobs.length > 0) yield* bringAll(lane, blobs, world, run.signal);
+  if (blobs.length > 0) yield* bringAll(hostId, blobs, world, run.signal);
   const { host, exchange, priority } = world;
-  exchange.deliverEarly({ lane, host, files: filesOf(world.upcoming, world).filter(({ isOwn }) => !isOwn), priority, signal: run.signal });
+  exchange.deliverEarly({ hostId, host, files: filesOf(world.upcoming, world).filter(({ isOwn }) => !isOwn), priority, signal: run.signal });
   const tail: string[] = [];
   let current = -1;
   for await (const event of world.host.run(requestOf(step, world, run), run.signal)) {
@@ -63,10 +63,10 @@ export async function* runStepOn(lane: LaneId, step: DeployStep, world: StepWorl
         yield { type: 'action.output', index: Math.max(0, event.index ?? current), line: event.line };
         break;
       case 'slot.provided':
-        yield acceptSlot(lane, step, event);
+        yield acceptSlot(hostId, step, event);
         break;
       case 'exited':
-        if (event.exitCode !== 0) throw failure(lane, step, { index: current, exitCode: event.exitCode, tail });
+        if (event.exitCode !== 0) throw failure(hostId, step, { index: current, exitCode: event.exitCode, tail });
     }
   }
 }
@@ -116,7 +116,7 @@ function filesOf(blobs: readonly BlobRef[], { artifacts, ownFiles }: StepWorld):
   });
 }
 
-async function* bringAll(lane: LaneId, blobs: readonly BlobRef[], world: StepWorld, signal: AbortSignal): AsyncGenerator<ActionEvent> {
+async function* bringAll(hostId: HostId, blobs: readonly BlobRef[], world: StepWorld, signal: AbortSignal): AsyncGenerator<ActionEvent> {
   const { host, exchange, priority } = world;
   const all = filesOf(blobs, world);
   const transfers = new Map<string, { readonly sentBytes: number; readonly totalBytes: number }>(
@@ -137,7 +137,7 @@ async function* bringAll(lane: LaneId, blobs: readonly BlobRef[], world: StepWor
     .filter(({ isOwn }) => isOwn)
     .map((file) => host.upload({ ...file, packed: undefined }, { signal, onProgress: (sent, total) => onProgress(file.sha256, sent, total) }));
   const files = all.filter(({ isOwn }) => !isOwn);
-  Promise.all([exchange.deliver({ lane, host, files, priority, signal, onProgress }), ...uploads]).then(
+  Promise.all([exchange.deliver({ hostId, host, files, priority, signal, onProgress }), ...uploads]).then(
     () => channel.end(),
     (error: unknown) => channel.fail(error),
   );
@@ -146,13 +146,13 @@ async function* bringAll(lane: LaneId, blobs: readonly BlobRef[], world: StepWor
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
-function failure(lane: LaneId, step: DeployStep, { index, exitCode, tail }: { readonly index: number; readonly exitCode: number; readonly tail: readonly string[] }): AppError {
+function failure(hostId: HostId, step: DeployStep, { index, exitCode, tail }: { readonly index: number; readonly exitCode: number; readonly tail: readonly string[] }): AppError {
   const planned = step.actions[index];
   const what = planned === undefined ? 'its script' : kindOf(planned.action).words();
-  if (exitCode === DRIFTED_EXIT) return new AppError('drifted', `${lane}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`, { retry: 'safe' });
-  return new AppError('step-failed', `${what}: exit code ${exitCode} on ${lane}`, {
+  if (exitCode === DRIFTED_EXIT) return new AppError('drifted', `${hostId}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`, { retry: 'safe' });
+  return new AppError('step-failed', `${what}: exit code ${exitCode} on ${hostId}`, {
     retry: 'safe',
     details: tail,
-    hint: `fix the cause on ${lane}, then run the command again. It continues from there`,
+    hint: `fix the cause on ${hostId}, then run the command again. It continues from there`,
   });
 }

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { FetchOutcome, ShareState } from '../../hosts/shared-files.ts';
-import type { LaneId } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { FileExchange } from './file-exchange.ts';
 import { NO_PACKING } from '../../artifacts/packed-artifacts.ts';
@@ -41,16 +41,16 @@ class Network {
 
   /** Brings all files to all machines. The first one has the highest priority. */
   async run(files = FILES, packing = NO_PACKING): Promise<void> {
-    const lanes = new Set(this.#machines.map(({ name }) => laneId(name)));
+    const hostIds = new Set(this.#machines.map(({ name }) => toHostId(name)));
     const exchange = new FileExchange({
       runId: 'r',
-      neighbours: new Map(this.#machines.map(({ name, zone }) => [laneId(name), { address: name, zone }])),
-      wanted: new Map(files.map(({ sha256 }) => [sha256, lanes])),
+      neighbours: new Map(this.#machines.map(({ name, zone }) => [toHostId(name), { address: name, zone }])),
+      wanted: new Map(files.map(({ sha256 }) => [sha256, hostIds])),
       packing,
       onWarning: (line) => this.warnings.push(line),
     });
     const deliver = (machine: Machine, index: number): Promise<void> =>
-      exchange.deliver({ lane: laneId(machine.name), host: this.#host(machine), files, priority: -index, signal, onProgress: () => undefined });
+      exchange.deliver({ hostId: toHostId(machine.name), host: this.#host(machine), files, priority: -index, signal, onProgress: () => undefined });
     await Promise.all(this.#machines.map(deliver));
   }
 
@@ -211,21 +211,21 @@ describe('all nodes get everything, and it is said', () => {
 });
 
 it('a node that fails does not stop the others', async () => {
-  const lanes: readonly LaneId[] = ['cp-1', 'cp-2', 'w-1'].map(laneId);
+  const hostIds: readonly HostId[] = ['cp-1', 'cp-2', 'w-1'].map(toHostId);
   const sent: string[] = [];
   const exchange = new FileExchange({
     runId: 'r',
-    neighbours: new Map(lanes.map((lane) => [lane, { address: lane }])),
-    wanted: new Map(FILES.map(({ sha256 }) => [sha256, new Set(lanes)])),
+    neighbours: new Map(hostIds.map((hostId) => [hostId, { address: hostId }])),
+    wanted: new Map(FILES.map(({ sha256 }) => [sha256, new Set(hostIds)])),
     packing: NO_PACKING,
     onWarning: () => undefined,
   });
-  const host = (lane: LaneId): Host => ({
-    ...readingHost(lane, () => ''),
+  const host = (hostId: HostId): Host => ({
+    ...readingHost(hostId, () => ''),
     share: async () => 'open',
     unshare: async () => undefined,
     upload: async ({ sha256 }, { onKept }) => {
-      if (lane === 'cp-1') throw new AppError('host-unreachable', 'cp-1 is gone');
+      if (hostId === 'cp-1') throw new AppError('host-unreachable', 'cp-1 is gone');
       sent.push(sha256);
       onKept?.();
     },
@@ -234,23 +234,23 @@ it('a node that fails does not stop the others', async () => {
       return 'done';
     },
   });
-  const ends = await Promise.allSettled(lanes.map((lane) => exchange.deliver({ lane, host: host(lane), files: FILES, priority: 0, signal, onProgress: () => undefined })));
+  const ends = await Promise.allSettled(hostIds.map((hostId) => exchange.deliver({ hostId, host: host(hostId), files: FILES, priority: 0, signal, onProgress: () => undefined })));
   expect(ends.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
   expect(sent).toHaveLength(FILES.length);
 });
 
 it('an interruption ends a node that waits', async () => {
   const controller = new AbortController();
-  const lanes: readonly LaneId[] = ['cp-1', 'w-1'].map(laneId);
+  const hostIds: readonly HostId[] = ['cp-1', 'w-1'].map(toHostId);
   const exchange = new FileExchange({
     runId: 'r',
-    neighbours: new Map(lanes.map((lane) => [lane, { address: lane }])),
-    wanted: new Map(FILES.map(({ sha256 }) => [sha256, new Set(lanes)])),
+    neighbours: new Map(hostIds.map((hostId) => [hostId, { address: hostId }])),
+    wanted: new Map(FILES.map(({ sha256 }) => [sha256, new Set(hostIds)])),
     packing: NO_PACKING,
     onWarning: () => undefined,
   });
   const host: Host = { ...readingHost('x', () => ''), share: async () => 'open', upload: () => new Promise(() => undefined) };
-  const ends = lanes.map((lane) => exchange.deliver({ lane, host, files: FILES, priority: 0, signal: controller.signal, onProgress: () => undefined }));
+  const ends = hostIds.map((hostId) => exchange.deliver({ hostId, host, files: FILES, priority: 0, signal: controller.signal, onProgress: () => undefined }));
   controller.abort();
   for (const end of ends) await expect(end).rejects.toMatchObject({ code: 'interrupted' });
 });
@@ -259,7 +259,7 @@ it('files that come before their step are sent once', async () => {
   const sent: string[] = [];
   const host: Host = { ...readingHost('w-1', () => ''), upload: async ({ sha256 }) => void sent.push(sha256) };
   const exchange = new FileExchange({ runId: 'r', neighbours: new Map(), wanted: new Map(), packing: NO_PACKING, onWarning: () => undefined });
-  const delivery = { lane: laneId('w-1'), host, priority: 0, signal };
+  const delivery = { hostId: toHostId('w-1'), host, priority: 0, signal };
   exchange.deliverEarly({ ...delivery, files: FILES.slice(0, 2) });
   await exchange.deliver({ ...delivery, files: FILES.slice(0, 3), onProgress: () => undefined });
   expect(sent).toEqual(['file-0', 'file-1', 'file-2']);

@@ -5,7 +5,7 @@ import type { Blob, Host } from '../../hosts/host.ts';
 import type { FetchOutcome, SharedCopy } from '../../hosts/shared-files.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
 import { SHARE_PORT } from '../../model/node-ports.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { EarlyFiles } from './early-files.ts';
 import type { ExchangeView, Transfer } from './next-transfer.ts';
 import { nextTransfer } from './next-transfer.ts';
@@ -21,7 +21,7 @@ export interface ExchangeOptions extends SharesOptions {
 }
 
 export interface Delivery {
-  readonly lane: LaneId;
+  readonly hostId: HostId;
   readonly host: Host;
   readonly files: readonly Omit<Blob, 'packed'>[];
   /** Nodes that most steps wait for go first. */
@@ -55,14 +55,14 @@ export class FileExchange {
   readonly #options: ExchangeOptions;
   readonly #reach: SharingRecord;
   readonly #shares: Shares;
-  readonly #orders = new Map<LaneId, Order>();
+  readonly #orders = new Map<HostId, Order>();
   readonly #running = new Set<Transfer>();
-  readonly #holders = new Map<string, Set<LaneId>>();
-  readonly #coming = new Map<string, Set<LaneId>>();
+  readonly #holders = new Map<string, Set<HostId>>();
+  readonly #coming = new Map<string, Set<HostId>>();
   readonly #copies = new Map<string, Promise<SharedCopy>>();
   /** Files whose compressed copy is wrong. Nodes get and share them as they are. */
   readonly #damaged = new Set<string>();
-  readonly #early = new Map<LaneId, EarlyFiles>();
+  readonly #early = new Map<HostId, EarlyFiles>();
 
   constructor(options: ExchangeOptions) {
     this.#options = options;
@@ -72,34 +72,34 @@ export class FileExchange {
 
   /** Starts to bring the files of the node's next step. If this fails, that step brings them. */
   deliverEarly(delivery: Omit<Delivery, 'onProgress'>): void {
-    if (delivery.files.length > 0) this.#early.set(delivery.lane, new EarlyFiles(delivery.files, (onProgress) => this.#bring({ ...delivery, onProgress })));
+    if (delivery.files.length > 0) this.#early.set(delivery.hostId, new EarlyFiles(delivery.files, (onProgress) => this.#bring({ ...delivery, onProgress })));
   }
 
   /** Brings the files to the node. Throws if no one can send one of them. */
   async deliver(delivery: Delivery): Promise<void> {
-    const early = this.#early.get(delivery.lane);
-    this.#early.delete(delivery.lane);
+    const early = this.#early.get(delivery.hostId);
+    this.#early.delete(delivery.hostId);
     const arrived = await early?.arrived(delivery.onProgress);
     await this.#bring({ ...delivery, files: delivery.files.filter(({ sha256 }) => arrived?.has(sha256) !== true) });
   }
 
   async #bring(delivery: Delivery): Promise<void> {
-    const { lane, host, files, signal } = delivery;
+    const { hostId, host, files, signal } = delivery;
     if (files.length === 0) return;
-    if (files.some(({ sha256 }) => this.#shares.isShared(sha256))) await this.#shares.open(lane, host);
+    if (files.some(({ sha256 }) => this.#shares.isShared(sha256))) await this.#shares.open(hostId, host);
     const ended = new AbortController();
     try {
       await new Promise<void>((done, fail) => {
         const order: Order = { ...delivery, missing: new Map(), left: new Set(files.map(({ sha256 }) => sha256)), done, fail };
-        this.#orders.set(lane, order);
-        const interrupt = (): void => fail(new AppError('interrupted', `interrupted while ${lane} was getting files`, { retry: 'safe' }));
+        this.#orders.set(hostId, order);
+        const interrupt = (): void => fail(new AppError('interrupted', `interrupted while ${hostId} was getting files`, { retry: 'safe' }));
         if (signal.aborted) interrupt();
         signal.addEventListener('abort', interrupt, { signal: ended.signal });
         for (const file of files) this.#options.packing.packed(file).then((packed) => this.#request(order, { ...file, packed }), fail);
       });
     } finally {
       ended.abort();
-      this.#orders.delete(lane);
+      this.#orders.delete(hostId);
     }
   }
 
@@ -120,12 +120,12 @@ export class FileExchange {
 
   #view(): ExchangeView {
     return {
-      waiting: [...this.#orders.values()].map(({ lane, priority, missing }) => ({ lane, priority, files: [...missing.keys()] })),
+      waiting: [...this.#orders.values()].map(({ hostId, priority, missing }) => ({ hostId, priority, files: [...missing.keys()] })),
       running: [...this.#running],
       holders: this.#holders,
       coming: this.#coming,
       mayFetch: (to, from) => this.#reach.mayFetch(to, from),
-      zoneOf: (lane) => this.#options.neighbours.get(lane)?.zone,
+      zoneOf: (hostId) => this.#options.neighbours.get(hostId)?.zone,
     };
   }
 
@@ -136,7 +136,7 @@ export class FileExchange {
     this.#running.add(transfer);
     for (const file of files) {
       order.missing.delete(file);
-      if (this.#shallKeep(file, to)) lanesOf(this.#coming, file).add(to);
+      if (this.#shallKeep(file, to)) hostIdsOf(this.#coming, file).add(to);
     }
     try {
       if (from === undefined) await Promise.all(blobs.map((blob) => this.#upload(order, blob)));
@@ -152,20 +152,20 @@ export class FileExchange {
   }
 
   /** Whether others need a copy from this node. */
-  #shallKeep(file: string, lane: LaneId): boolean {
-    const zoneOf = (other: LaneId): string | undefined => this.#options.neighbours.get(other)?.zone;
-    const copies = [...(this.#holders.get(file) ?? []), ...(this.#coming.get(file) ?? [])].filter((other) => zoneOf(other) === zoneOf(lane));
-    return copies.length < COPIES && this.#reach.maySend(lane) && this.#shares.isNeeded(file, lane);
+  #shallKeep(file: string, hostId: HostId): boolean {
+    const zoneOf = (other: HostId): string | undefined => this.#options.neighbours.get(other)?.zone;
+    const copies = [...(this.#holders.get(file) ?? []), ...(this.#coming.get(file) ?? [])].filter((other) => zoneOf(other) === zoneOf(hostId));
+    return copies.length < COPIES && this.#reach.maySend(hostId) && this.#shares.isNeeded(file, hostId);
   }
 
   async #upload(order: Order, blob: Blob): Promise<void> {
-    const { lane, host, signal, onProgress } = order;
+    const { hostId, host, signal, onProgress } = order;
     const { sha256 } = blob;
-    const isKept = this.#coming.get(sha256)?.has(lane) === true;
-    if (this.#holders.has(sha256)) this.#reach.tellSent(lane);
+    const isKept = this.#coming.get(sha256)?.has(hostId) === true;
+    if (this.#holders.has(sha256)) this.#reach.tellSent(hostId);
     using watch = new StallWatch(scaled(SLOW_MS));
     watch.signal.addEventListener('abort', () => {
-      this.#coming.get(sha256)?.delete(lane);
+      this.#coming.get(sha256)?.delete(hostId);
       this.#startNext();
     });
     let isWhole = false;
@@ -177,9 +177,9 @@ export class FileExchange {
         onProgress(sha256, sentBytes, totalBytes);
       },
       onDamaged: (copy) => this.#discard(sha256, copy),
-      onKept: isKept ? () => void lanesOf(this.#holders, sha256).add(lane) : undefined,
+      onKept: isKept ? () => void hostIdsOf(this.#holders, sha256).add(hostId) : undefined,
     });
-    if (isKept && isWhole && !this.#damaged.has(sha256) && this.#holders.get(sha256)?.has(lane) !== true) this.#reach.keptNothing(lane);
+    if (isKept && isWhole && !this.#damaged.has(sha256) && this.#holders.get(sha256)?.has(hostId) !== true) this.#reach.keptNothing(hostId);
     this.#arrived(order, sha256);
   }
 
@@ -190,18 +190,18 @@ export class FileExchange {
     this.#options.packing.discard(copy).catch(() => undefined);
   }
 
-  async #fetch(order: Order, from: LaneId, blobs: readonly Blob[]): Promise<void> {
+  async #fetch(order: Order, from: HostId, blobs: readonly Blob[]): Promise<void> {
     const outcome = await this.#fetchFrom(order, from, blobs).catch((error: unknown): FetchOutcome => {
       if (order.signal.aborted) throw error;
       return 'unable';
     });
     const isWhole = blobs.every(({ sha256 }) => !order.left.has(sha256));
-    this.#reach.judge({ to: order.lane, from }, outcome === 'done' && !isWhole ? 'unable' : outcome);
+    this.#reach.judge({ to: order.hostId, from }, outcome === 'done' && !isWhole ? 'unable' : outcome);
   }
 
-  async #fetchFrom(order: Order, from: LaneId, blobs: readonly Blob[]): Promise<FetchOutcome> {
-    const { lane, host, signal, onProgress } = order;
-    const files = await Promise.all(blobs.map(async (blob) => ({ ...blob, copy: await this.#copyOf(blob), isKept: this.#coming.get(blob.sha256)?.has(lane) === true })));
+  async #fetchFrom(order: Order, from: HostId, blobs: readonly Blob[]): Promise<FetchOutcome> {
+    const { hostId, host, signal, onProgress } = order;
+    const files = await Promise.all(blobs.map(async (blob) => ({ ...blob, copy: await this.#copyOf(blob), isKept: this.#coming.get(blob.sha256)?.has(hostId) === true })));
     const sizes = new Map(files.map(({ sha256, copy }) => [sha256, copy.sizeBytes]));
     return await host.fetch({
       from: { address: this.#options.neighbours.get(from)?.address ?? '', port: SHARE_PORT },
@@ -211,16 +211,16 @@ export class FileExchange {
       onStored: (sha256, isKept) => {
         const size = sizes.get(sha256) ?? 0;
         onProgress(sha256, size, size);
-        if (isKept) lanesOf(this.#holders, sha256).add(lane);
+        if (isKept) hostIdsOf(this.#holders, sha256).add(hostId);
         this.#arrived(order, sha256);
         this.#startNext();
       },
     });
   }
 
-  #arrived({ lane, left, done }: Order, file: string): void {
+  #arrived({ hostId, left, done }: Order, file: string): void {
     left.delete(file);
-    this.#shares.arrived(file, lane);
+    this.#shares.arrived(file, hostId);
     if (left.size === 0) done();
   }
 
@@ -236,8 +236,8 @@ export class FileExchange {
 
 const copySize = ({ packed, sizeBytes }: Blob): number => packed?.sizeBytes ?? sizeBytes;
 
-function lanesOf(map: Map<string, Set<LaneId>>, file: string): Set<LaneId> {
-  const lanes = map.get(file) ?? new Set();
-  map.set(file, lanes);
-  return lanes;
+function hostIdsOf(map: Map<string, Set<HostId>>, file: string): Set<HostId> {
+  const hostIds = map.get(file) ?? new Set();
+  map.set(file, hostIds);
+  return hostIds;
 }

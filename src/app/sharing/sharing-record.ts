@@ -1,6 +1,6 @@
 import type { FetchOutcome, ShareState } from '../../hosts/shared-files.ts';
 import { SHARE_PORT } from '../../model/node-ports.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 
 /** After failures with so many different partners, the reason is the node itself. */
 const STRIKES = 2;
@@ -8,46 +8,46 @@ const STRIKES = 2;
 /** Remembers which nodes cannot exchange files, and reports it. */
 export class SharingRecord {
   readonly #onWarning: (line: string) => void;
-  readonly #fetchers = new Set<LaneId>();
-  readonly #servers = new Set<LaneId>();
+  readonly #fetchers = new Set<HostId>();
+  readonly #servers = new Set<HostId>();
   /** Partners with which a node failed, since its last success. */
-  readonly #failedTo = new Map<LaneId, Set<LaneId>>();
-  readonly #failedFrom = new Map<LaneId, Set<LaneId>>();
-  readonly #keepNothing = new Set<LaneId>();
-  readonly #isTold = new Set<LaneId>();
+  readonly #failedTo = new Map<HostId, Set<HostId>>();
+  readonly #failedFrom = new Map<HostId, Set<HostId>>();
+  readonly #keepNothing = new Set<HostId>();
+  readonly #isTold = new Set<HostId>();
 
   constructor(onWarning: (line: string) => void) {
     this.#onWarning = onWarning;
   }
 
-  opened(lane: LaneId, state: ShareState): void {
-    if (state !== 'unable') this.#fetchers.add(lane);
-    if (state === 'open') this.#servers.add(lane);
-    if (state === 'mute') this.#onWarning(`${lane} cannot listen on port ${SHARE_PORT}/tcp, so other nodes do not download files from it`);
-    if (state === 'unable') this.#onWarning(`${lane} cannot share files with other nodes, so your workstation sends them`);
+  opened(hostId: HostId, state: ShareState): void {
+    if (state !== 'unable') this.#fetchers.add(hostId);
+    if (state === 'open') this.#servers.add(hostId);
+    if (state === 'mute') this.#onWarning(`${hostId} cannot listen on port ${SHARE_PORT}/tcp, so other nodes do not download files from it`);
+    if (state === 'unable') this.#onWarning(`${hostId} cannot share files with other nodes, so your workstation sends them`);
   }
 
-  mayFetch(to: LaneId, from: LaneId): boolean {
+  mayFetch(to: HostId, from: HostId): boolean {
     return this.#fetchers.has(to) && this.#servers.has(from) && this.#failedFrom.get(from)?.has(to) !== true;
   }
 
-  maySend(lane: LaneId): boolean {
-    return this.#servers.has(lane) && !this.#keepNothing.has(lane);
+  maySend(hostId: HostId): boolean {
+    return this.#servers.has(hostId) && !this.#keepNothing.has(hostId);
   }
 
   /** A node got a whole file and has no copy of it. Others no longer wait for its copies. */
-  keptNothing(lane: LaneId): void {
-    if (this.#keepNothing.has(lane)) return;
-    this.#keepNothing.add(lane);
-    this.#onWarning(`${lane} cannot keep files for other nodes, so your workstation sends them again. A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb`);
+  keptNothing(hostId: HostId): void {
+    if (this.#keepNothing.has(hostId)) return;
+    this.#keepNothing.add(hostId);
+    this.#onWarning(`${hostId} cannot keep files for other nodes, so your workstation sends them again. A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb`);
   }
 
   /** No node downloads from this one again. */
-  lost(lane: LaneId): void {
-    this.#servers.delete(lane);
+  lost(hostId: HostId): void {
+    this.#servers.delete(hostId);
   }
 
-  judge({ to, from }: { readonly to: LaneId; readonly from: LaneId }, outcome: FetchOutcome): void {
+  judge({ to, from }: { readonly to: HostId; readonly from: HostId }, outcome: FetchOutcome): void {
     if (outcome === 'done') {
       this.#failedTo.delete(to);
       return;
@@ -66,15 +66,15 @@ export class SharingRecord {
   }
 
   /** Reports once that the workstation must send files to a node, although other nodes have them. */
-  tellSent(lane: LaneId): void {
-    if (this.#isTold.has(lane)) return;
-    this.#isTold.add(lane);
-    this.#onWarning(`${lane} could not download files from other nodes (port ${SHARE_PORT}/tcp), so your workstation sends them`);
+  tellSent(hostId: HostId): void {
+    if (this.#isTold.has(hostId)) return;
+    this.#isTold.add(hostId);
+    this.#onWarning(`${hostId} could not download files from other nodes (port ${SHARE_PORT}/tcp), so your workstation sends them`);
   }
 }
 
-function strike(failures: Map<LaneId, Set<LaneId>>, lane: LaneId, partner: LaneId): number {
-  const partners = (failures.get(lane) ?? new Set()).add(partner);
-  failures.set(lane, partners);
+function strike(failures: Map<HostId, Set<HostId>>, hostId: HostId, partner: HostId): number {
+  const partners = (failures.get(hostId) ?? new Set()).add(partner);
+  failures.set(hostId, partners);
   return partners.size;
 }

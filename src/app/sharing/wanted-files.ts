@@ -1,22 +1,22 @@
 import type { BlobRef } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 
 /** A file that a plan brings to nodes. A node gets it once. */
 export interface WantedFile {
   readonly blob: BlobRef;
-  readonly lanes: ReadonlySet<LaneId>;
+  readonly hostIds: ReadonlySet<HostId>;
 }
 
 /** The files of a plan, by their sha256. Steps that can run on any control plane bring none. */
 export function wantedFiles({ steps }: Pick<DeployPlan, 'steps'>): ReadonlyMap<string, WantedFile> {
-  const wanted = new Map<string, { readonly blob: BlobRef; readonly lanes: Set<LaneId> }>();
+  const wanted = new Map<string, { readonly blob: BlobRef; readonly hostIds: Set<HostId> }>();
   for (const { on, actions } of steps) {
-    if (!('lane' in on)) continue;
+    if (!('hostId' in on)) continue;
     for (const blob of actions.flatMap(({ action }) => kindOf(action).blobs())) {
-      const file = wanted.get(blob.sha256) ?? { blob, lanes: new Set() };
-      file.lanes.add(on.lane);
+      const file = wanted.get(blob.sha256) ?? { blob, hostIds: new Set() };
+      file.hostIds.add(on.hostId);
       wanted.set(blob.sha256, file);
     }
   }
@@ -28,14 +28,14 @@ export function wantedFiles({ steps }: Pick<DeployPlan, 'steps'>): ReadonlyMap<s
  */
 export function upcomingFiles({ steps }: Pick<DeployPlan, 'steps'>): ReadonlyMap<string, readonly BlobRef[]> {
   const upcoming = new Map<string, readonly BlobRef[]>();
-  const before = new Map<LaneId, string>();
+  const before = new Map<HostId, string>();
   for (const { id, on, actions } of steps) {
-    if (!('lane' in on)) continue;
+    if (!('hostId' in on)) continue;
     const files = actions.flatMap(({ action }) => kindOf(action).blobs());
-    const earlier = before.get(on.lane);
+    const earlier = before.get(on.hostId);
     if (earlier !== undefined) upcoming.set(earlier, files);
-    if (files.length > 0) before.set(on.lane, id);
-    else before.delete(on.lane);
+    if (files.length > 0) before.set(on.hostId, id);
+    else before.delete(on.hostId);
   }
   return upcoming;
 }

@@ -8,7 +8,7 @@ const DOWNLOADS = 'downloads';
 
 /**
  * Gives `work` a directory in the cache that stays if `work` fails or is interrupted, so that the next run continues the downloads in it. The caller holds the
- * lock of a lane, and `name` belongs to that lane.
+ * lock of a group, and `name` belongs to that group.
  */
 export async function withDownloads<T>(root: string, name: string, work: (directory: string) => Promise<T>): Promise<T> {
   const directory = join(root, DOWNLOADS, name);

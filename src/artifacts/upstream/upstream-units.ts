@@ -39,14 +39,14 @@ export function upstreamUnits(release: Release, architecture: Architecture, from
 /** A published file is the same on every mirror, so the recipe contains the publisher's URL. */
 export function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
   const outputs = Object.keys(file.programs) as ArtifactName[];
-  const lane = `upstream-${basename(file.url)}`;
+  const group = `upstream-${basename(file.url)}`;
   return {
-    lane,
+    group,
     outputs,
     inputs: [],
     tools: [],
     recipe: (name) => ({ source: 'upstream', url: file.url, member: isBinaryName(name) ? file.programs[name] : undefined }),
-    make: (making) => withDownloads(from.root, `${lane}-${making.architecture}`, (directory) => makePrograms(file, join(directory, sha256(file.url)), from, making)),
+    make: (making) => withDownloads(from.root, `${group}-${making.architecture}`, (directory) => makePrograms(file, join(directory, sha256(file.url)), from, making)),
   };
 }
 
@@ -86,7 +86,7 @@ async function makePrograms(file: PublishedFile, path: string, from: UpstreamPla
 function imagesUnit(name: ImageArchiveName, release: Release, from: UpstreamPlace): BuildUnit {
   const images = imageNamesIn(name, release);
   return {
-    lane: `upstream-${name}`,
+    group: `upstream-${name}`,
     outputs: [name],
     inputs: [],
     tools: [],

@@ -96,7 +96,7 @@ describe('audit --fix', () => {
   });
 
   it('says what is left out, and that decides the exit code of what is shown', async () => {
-    const { stderr, exitCode } = await run(repairing({ refused: [{ id: 'cp-2/kube-apiserver', lane: undefined, why: 'the machine could not be checked' }] }), '--dry-run');
+    const { stderr, exitCode } = await run(repairing({ refused: [{ id: 'cp-2/kube-apiserver', hostId: undefined, why: 'the machine could not be checked' }] }), '--dry-run');
     expect(stderr).toContain('skipped cp-2/kube-apiserver: the machine could not be checked');
     expect(exitCode).toBe(4);
   });

@@ -34,8 +34,8 @@ export async function auditFix(context: CliContext, { reach }: OpenAudit, { agai
   const { terminal, interruption, verbs } = context;
   const { planClusterRepair, auditCluster, ruleCodes } = await verbs.audit();
   const only = flags.only ?? [];
-  const strange = only.find((code) => !ruleCodes().includes(code));
-  if (strange !== undefined) throw new AppError('usage', `the audit has no rule ${JSON.stringify(strange)}`, { hint: 'use one of these', details: [...ruleCodes()] });
+  const unexpected = only.find((code) => !ruleCodes().includes(code));
+  if (unexpected !== undefined) throw new AppError('usage', `the audit has no rule ${JSON.stringify(unexpected)}`, { hint: 'use one of these', details: [...ruleCodes()] });
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const request = { reach, only, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };

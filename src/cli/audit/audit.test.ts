@@ -11,7 +11,7 @@ import type { Verbs } from '../../app/verbs.ts';
 
 const [FOLDER, FILE] = [import.meta.dirname, import.meta.filename];
 const finding = (severity: ReportSeverity) => ({ code: 'x', severity, title: 't', evidence: ['e'], why: 'w', fix: 'f' });
-const rule = ruleJson({ code: 'shared-advertise-address', severity: 'error', grades: 'g', title: 't', why: 'w', fix: 'f', isMended: true });
+const rule = ruleJson({ code: 'shared-advertise-address', severity: 'error', grades: 'g', title: 't', why: 'w', fix: 'f', isRepaired: true });
 
 function auditing(report: ReportJson): { readonly verbs: Partial<Verbs>; readonly opened: unknown[] } {
   const opened: unknown[] = [];

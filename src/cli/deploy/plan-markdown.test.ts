@@ -25,7 +25,7 @@ it('has the summary and the folded steps, without colours or wrapped lines', asy
 });
 
 it('says that a plan without steps is not complete if steps were skipped', async () => {
-  const { exitCode, stdout } = await markdown({ steps: [], refused: [{ id: 'w-1/prepare', lane: 'w-1', why: 'w-1 is unreachable' }] });
+  const { exitCode, stdout } = await markdown({ steps: [], refused: [{ id: 'w-1/prepare', hostId: 'w-1', why: 'w-1 is unreachable' }] });
   expect(exitCode).toBe(4);
   expect(stdout).toContain('**This plan is not complete.** kubewright skipped these steps:\n\n```text\nw-1/prepare: w-1 is unreachable\n```');
 });

@@ -44,7 +44,7 @@ it('certs renew shows the plan, runs it, checks the cluster, and names copies of
 });
 
 it('certs renew --dry-run only shows the plan, and reports skipped nodes in its exit code', async () => {
-  const verbs = worldWith(seen, { ...planned, refused: [{ id: 'cp-2/certificates', lane: undefined, why: 'cp-2 was not reached' }] });
+  const verbs = worldWith(seen, { ...planned, refused: [{ id: 'cp-2/certificates', hostId: undefined, why: 'cp-2 was not reached' }] });
   const { exitCode, stdout, stderr } = await runOnBench(['certs', 'renew', '--dry-run', '-o', 'json'], { verbs });
   expect(planSchema.parse(JSON.parse(stdout)).steps).toHaveLength(2);
   expect({ exitCode, stderr, calls: verbs.calls }).toEqual({ exitCode: 4, stderr: 'skipped cp-2/certificates: cp-2 was not reached\n', calls: ['read default', 'open', 'close'] });

@@ -55,7 +55,7 @@ describe('reset', () => {
   });
 
   it('with --dry-run ends with 4 where a machine is left out', async () => {
-    const { stderr, exitCode } = await run(resetting({ refused: [{ id: 'w-1/reset', lane: undefined, why: 'the machine could not be checked' }] }), ['--dry-run']);
+    const { stderr, exitCode } = await run(resetting({ refused: [{ id: 'w-1/reset', hostId: undefined, why: 'the machine could not be checked' }] }), ['--dry-run']);
     expect(exitCode).toBe(4);
     expect(stderr).toContain('skipped w-1/reset: the machine could not be checked');
   });

@@ -17,12 +17,12 @@ export function refusedLines(refused: RunnablePlan['refused']): readonly string[
   }
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const nodes = [first, ...others].flatMap(({ lane }) => lane ?? []);
+    const nodes = [first, ...others].flatMap(({ hostId }) => hostId ?? []);
     return others.length === 0 ? `${first.id}: ${first.why}` : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
   });
 }
 
 /** `prepare` for `w-1/prepare`. */
-function withoutNode({ lane }: RunnablePlan['refused'][number], text: string): string {
-  return lane === undefined ? text : text.replaceAll(`${lane}/`, '');
+function withoutNode({ hostId }: RunnablePlan['refused'][number], text: string): string {
+  return hostId === undefined ? text : text.replaceAll(`${hostId}/`, '');
 }

@@ -7,9 +7,9 @@ import type { FindingJson } from '../../contract/report.ts';
 import { reportJson } from '../../contract/report.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
-const step = (lane: string, title: string) => ({
-  id: `${lane}/${title.replaceAll(' ', '-')}`,
-  on: { lane },
+const step = (hostId: string, title: string) => ({
+  id: `${hostId}/${title.replaceAll(' ', '-')}`,
+  on: { lane: hostId },
   title,
   why: 'not yet',
   needs: [],
@@ -22,7 +22,7 @@ export const twoSteps = [step('cp-1', 'prepare the machine'), step('cp-1', 'crea
 export interface PlannedWorld {
   readonly steps?: readonly PlanStepJson[];
   readonly texts?: PlanJson['texts'];
-  readonly refused?: readonly { readonly id: string; readonly lane?: string; readonly why: string }[];
+  readonly refused?: readonly { readonly id: string; readonly hostId?: string; readonly why: string }[];
   readonly warnings?: readonly string[];
   readonly consentsNeeded?: readonly string[];
   readonly newLock?: PlannedCluster['newLock'];

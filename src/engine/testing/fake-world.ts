@@ -1,6 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { LaneId, SlotId, Step } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId, SlotId, Step } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { ActionEvent, Lock, Outputs, Ports, GateVerdict } from '../ports.ts';
 import type { VirtualClock } from '../virtual-clock.ts';
 
@@ -25,14 +25,14 @@ export type FakeStep = Step<FakeAction, FakeGate>;
 export interface Seen {
   readonly what: 'began' | 'ended' | 'failed';
   readonly step: string;
-  readonly lane: LaneId;
+  readonly hostId: HostId;
   readonly atMs: number;
 }
 
 /** Implements the engine's ports on a virtual clock, and records how the engine used them. */
 export class FakeWorld {
   readonly seen: Seen[] = [];
-  readonly locked: (readonly LaneId[])[] = [];
+  readonly locked: (readonly HostId[])[] = [];
   readonly provided: Uint8Array[] = [];
   released = 0;
   readonly lost = new AbortController();
@@ -47,36 +47,36 @@ export class FakeWorld {
   ports(): Ports<FakeAction, FakeGate> {
     return {
       pick: (pool, signal, busy) => this.#pick(pool, signal, busy),
-      isInPool: (pool, lane) => this.pools[pool]?.includes(lane) === true,
-      run: (lane, step, { outputs, signal }) => this.#run({ lane, step, outputs, signal }),
+      isInPool: (pool, hostId) => this.pools[pool]?.includes(hostId) === true,
+      run: (hostId, step, { outputs, signal }) => this.#run({ hostId, step, outputs, signal }),
       judge: (gate) => Promise.resolve(this.#judge(gate)),
-      lock: (lanes) => Promise.resolve(this.#lock(lanes)),
+      lock: (hostIds) => Promise.resolve(this.#lock(hostIds)),
     };
   }
 
-  async #pick(pool: string, signal: AbortSignal, busy: ReadonlySet<LaneId>): Promise<LaneId> {
+  async #pick(pool: string, signal: AbortSignal, busy: ReadonlySet<HostId>): Promise<HostId> {
     await this.clock.sleep(1, signal);
-    const lanes = (this.pools[pool] ?? []).map(laneId);
-    const lane = lanes.find((each) => !busy.has(each)) ?? lanes[0];
-    if (lane === undefined) throw new AppError('cluster-unreachable', `no lane of ${pool} can serve`);
-    return lane;
+    const hostIds = (this.pools[pool] ?? []).map(toHostId);
+    const hostId = hostIds.find((each) => !busy.has(each)) ?? hostIds[0];
+    if (hostId === undefined) throw new AppError('cluster-unreachable', `no host of ${pool} can serve`);
+    return hostId;
   }
 
-  async *#run(job: { readonly lane: LaneId; readonly step: FakeStep; readonly outputs: Outputs; readonly signal: AbortSignal }): AsyncIterable<ActionEvent> {
-    const { lane, step } = job;
-    this.#note('began', step.id, lane);
+  async *#run(job: { readonly hostId: HostId; readonly step: FakeStep; readonly outputs: Outputs; readonly signal: AbortSignal }): AsyncIterable<ActionEvent> {
+    const { hostId, step } = job;
+    this.#note('began', step.id, hostId);
     for (const [index, { action }] of step.actions.entries()) {
       yield { type: 'action.started', index };
       await this.clock.sleep(action.takesMs, new AbortController().signal);
       for (const line of action.says?.(job.outputs) ?? []) yield { type: 'action.output', index, line };
       if (action.fails) {
-        this.#note('failed', step.id, lane);
+        this.#note('failed', step.id, hostId);
         throw new AppError('step-failed', `action ${index} of ${step.id} failed`, { details: action.says?.(job.outputs) ?? [] });
       }
       yield* this.#provide(action);
       yield { type: 'action.finished', index };
     }
-    this.#note('ended', step.id, lane);
+    this.#note('ended', step.id, hostId);
   }
 
   *#provide(action: FakeAction): Iterable<ActionEvent> {
@@ -93,8 +93,8 @@ export class FakeWorld {
     return { open: false, why: 'not yet open', details: [], mayOpen: true };
   }
 
-  #lock(lanes: readonly LaneId[]): Lock {
-    this.locked.push(lanes);
+  #lock(hostIds: readonly HostId[]): Lock {
+    this.locked.push(hostIds);
     const release = (): Promise<void> => {
       this.released += 1;
       return Promise.resolve();
@@ -102,20 +102,20 @@ export class FakeWorld {
     return { fence: { runId: 'run-1', token: 1 }, lost: this.lost.signal, [Symbol.asyncDispose]: release };
   }
 
-  #note(what: Seen['what'], step: string, lane: LaneId): void {
-    this.seen.push({ what, step, lane, atMs: this.clock.now() });
+  #note(what: Seen['what'], step: string, hostId: HostId): void {
+    this.seen.push({ what, step, hostId, atMs: this.clock.now() });
   }
 }
 
-/** A step with one action on one lane. Tests set only the fields that matter to them. */
-export function fakeStep(id: string, fields: Partial<FakeStep> & { readonly lane?: string } = {}): FakeStep {
-  const { lane = 'n-1', ...rest } = fields;
+/** A step with one action on one host. Tests set only the fields that matter to them. */
+export function fakeStep(id: string, fields: Partial<FakeStep> & { readonly hostId?: string } = {}): FakeStep {
+  const { hostId = 'n-1', ...rest } = fields;
   const action: FakeAction = { takesMs: 1000 };
   return {
     id,
     title: `Do ${id}`,
     why: 'it is not done',
-    on: { lane: laneId(lane) },
+    on: { hostId: toHostId(hostId) },
     needs: [],
     provides: [],
     gates: [],

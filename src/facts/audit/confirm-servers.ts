@@ -16,20 +16,7 @@ export function confirmServersScript(machine: ComponentSource, servers: readonly
     const port = /:(\d+)$/.exec(server)?.[1] ?? '443';
     const host = hostOfServer(server);
     const place = `${SERVER_NAME}:443:${host.includes(':') ? `[${host}]` : host}:${port}`;
-    const curl = [
-      'curl',
-      '-s',
-      '--noproxy',
-      '*',
-      '--connect-timeout',
-      limitWord(CONNECT_SECONDS),
-      '-m',
-      limitWord(ANSWER_SECONDS),
-      '--cacert',
-      clusterCa,
-      '--connect-to',
-      place,
-    ];
+    const curl = ['curl', '-s', '--noproxy', '*', '--connect-timeout', limitWord(CONNECT_SECONDS), '-m', limitWord(ANSWER_SECONDS), '--cacert', clusterCa, '--connect-to', place];
     return `${command(...curl, '-o', '/dev/null', `https://${SERVER_NAME}/version`)} 2>/dev/null </dev/null && echo ${quote(server)}`;
   });
   return ['export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...asked, 'true'].join('\n');

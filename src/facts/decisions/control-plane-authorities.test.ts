@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { bareHost } from '../bare-host.ts';
 import type { FileFact, HostFacts } from '../host-facts.ts';
@@ -17,9 +17,9 @@ function controlPlane(name: string, certificates: string): HostFacts {
 }
 
 function compare(...certificates: readonly (string | undefined)[]) {
-  const lanes = certificates.map((_, index) => laneId(`cp-${index + 1}`));
-  const facts = lanes.map((lane, index) => [lane, certificates[index] === undefined ? unknown('away') : known(controlPlane(lane, certificates[index]))] as const);
-  return compareAuthorities(Object.fromEntries(facts), lanes);
+  const hostIds = certificates.map((_, index) => toHostId(`cp-${index + 1}`));
+  const facts = hostIds.map((hostId, index) => [hostId, certificates[index] === undefined ? unknown('away') : known(controlPlane(hostId, certificates[index]))] as const);
+  return compareAuthorities(Object.fromEntries(facts), hostIds);
 }
 
 const NOTHING = { differing: [], partial: [], split: [] };

@@ -1,14 +1,14 @@
 import type { Role } from '../../model/cluster.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../kubernetes-paths.ts';
 import type { ProbeRequest } from '../probe-request.ts';
 import { certificateDigests, compareVotes } from './authority-votes.ts';
 import type { AuthorityResult, AuthorityVote } from './authority-votes.ts';
 
-export type Hosts = Readonly<Record<LaneId, Fact<HostFacts>>>;
+export type Hosts = Readonly<Record<HostId, Fact<HostFacts>>>;
 
 /** A node in the cluster file. */
 export interface ListedNode {
@@ -17,8 +17,8 @@ export interface ListedNode {
 }
 
 /** The control planes of a cluster file, in its order. kubewright asks only them about the cluster. */
-export function controlPlaneLanes(nodes: readonly ListedNode[]): readonly LaneId[] {
-  return nodes.flatMap(({ name, role }) => (role === 'control-plane' ? [laneId(name)] : []));
+export function controlPlaneIds(nodes: readonly ListedNode[]): readonly HostId[] {
+  return nodes.flatMap(({ name, role }) => (role === 'control-plane' ? [toHostId(name)] : []));
 }
 
 /** Files that show whether a machine is a control plane, and of which cluster. Every look requests them. */
@@ -34,33 +34,33 @@ export function hasControlPlaneFiles({ files }: Pick<HostFacts, 'files'>): boole
 }
 
 /** How the CA of each given control plane compares with the cluster's CA. */
-export interface ControlPlaneAuthorities extends Omit<AuthorityResult<LaneId>, 'agreed'> {
+export interface ControlPlaneAuthorities extends Omit<AuthorityResult<HostId>, 'agreed'> {
   /** Control planes that may answer for the cluster. Their CA does not differ, or they show none because they are new or unreachable. */
-  readonly trusted: readonly LaneId[];
+  readonly trusted: readonly HostId[];
 }
 
 /** Compares the CA files of the given control planes. */
-export function compareAuthorities(hosts: Hosts, controlPlanes: readonly LaneId[]): ControlPlaneAuthorities {
-  const votes = controlPlanes.flatMap((lane) => voteOf(hosts, lane));
+export function compareAuthorities(hosts: Hosts, controlPlanes: readonly HostId[]): ControlPlaneAuthorities {
+  const votes = controlPlanes.flatMap((hostId) => voteOf(hosts, hostId));
   const { partial, split, ...rest } = compareVotes(votes);
   const differing = [...rest.differing, ...(votes.length === 0 ? [] : silentOnes(hosts, controlPlanes))];
-  const trusted = split.length > 0 ? [] : controlPlanes.filter((lane) => !differing.includes(lane) && !partial.includes(lane));
+  const trusted = split.length > 0 ? [] : controlPlanes.filter((hostId) => !differing.includes(hostId) && !partial.includes(hostId));
   return { trusted, differing, partial, split };
 }
 
-function voteOf(hosts: Hosts, lane: LaneId): readonly AuthorityVote<LaneId>[] {
-  const fact = hosts[lane];
+function voteOf(hosts: Hosts, hostId: HostId): readonly AuthorityVote<HostId>[] {
+  const fact = hosts[hostId];
   const file = fact?.state === 'known' ? fact.value.files[CLUSTER_CA] : undefined;
   if (file?.type !== 'file') return [];
   const digests = certificateDigests(file.text ?? '');
   // If a file has no readable certificate, it matches only identical files.
-  return [{ name: lane, certificates: digests.size === 0 ? new Set([file.sha256]) : digests }];
+  return [{ name: hostId, certificates: digests.size === 0 ? new Set([file.sha256]) : digests }];
 }
 
 /** Control planes that show no CA although others do. Without this check they would escape the comparison. */
-function silentOnes(hosts: Hosts, controlPlanes: readonly LaneId[]): readonly LaneId[] {
-  return controlPlanes.filter((lane) => {
-    const fact = hosts[lane];
-    return fact?.state === 'known' && hasControlPlaneFiles(fact.value) && voteOf(hosts, lane).length === 0;
+function silentOnes(hosts: Hosts, controlPlanes: readonly HostId[]): readonly HostId[] {
+  return controlPlanes.filter((hostId) => {
+    const fact = hosts[hostId];
+    return fact?.state === 'known' && hasControlPlaneFiles(fact.value) && voteOf(hosts, hostId).length === 0;
   });
 }

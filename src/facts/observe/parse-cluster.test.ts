@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import type { RecordedAnswer } from '../testing/recorded-answers.ts';
 import { encoded, recorded } from '../testing/recorded-answers.ts';
@@ -14,7 +14,7 @@ import { parseCluster } from './parse-cluster.ts';
 vi.setConfig({ testTimeout: 30_000 });
 
 const answer = recorded('cluster');
-const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> => parseCluster(encoded({ ...answer, ...changed }), laneId('cp-1'), watchedObjects());
+const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> => parseCluster(encoded({ ...answer, ...changed }), toHostId('cp-1'), watchedObjects());
 
 function known(fact: Fact<ClusterFacts>): ClusterFacts {
   if (fact.state !== 'known') throw new Error(fact.why);
@@ -27,7 +27,7 @@ function members(changed: RecordedAnswer = {}): readonly EtcdMemberFact[] {
   return etcdMembers.value;
 }
 
-describe('a living cluster', () => {
+describe('a running cluster', () => {
   const facts = known(parse());
 
   it('is known by its uid, through one control plane', () => {
@@ -271,9 +271,9 @@ describe('an answer that cannot be believed is unknown, with why', () => {
     ['no JSON', () => parse({ nodes: '{' }), /^cp-1: its answer cannot be read: /],
     ['objects of another shape', () => parse({ nodes: '{"items":[{}]}' }), /^cp-1: its answer cannot be read: /],
     ['null', () => parse({ workloads: 'null' }), /^cp-1: its answer cannot be read: /],
-    ['cut off', () => parseCluster(encoded(answer).slice(0, -100), laneId('cp-1'), watchedObjects()), /^cp-1: its answer cannot be read: /],
-    ['empty', () => parseCluster('', laneId('cp-1'), watchedObjects()), /it is empty$/],
-    ['nothing asked', () => parseCluster('{}', laneId('cp-1'), watchedObjects()), /^cp-1: reading version failed$/],
+    ['cut off', () => parseCluster(encoded(answer).slice(0, -100), toHostId('cp-1'), watchedObjects()), /^cp-1: its answer cannot be read: /],
+    ['empty', () => parseCluster('', toHostId('cp-1'), watchedObjects()), /it is empty$/],
+    ['nothing asked', () => parseCluster('{}', toHostId('cp-1'), watchedObjects()), /^cp-1: reading version failed$/],
   ])('%s', (_what, fact, why) => {
     const seen = fact();
     expect(seen.state).toBe('unknown');

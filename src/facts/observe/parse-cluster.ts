@@ -3,7 +3,7 @@ import { known, unknown } from '../../plan/fact.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import type { ForeignObjects } from '../../model/foreign.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import type { NodeRecord } from '../node-record.ts';
 import { parseRecords } from '../node-record.ts';
@@ -26,17 +26,17 @@ interface ConfigMapJson {
 }
 
 /** Reads one control plane's answer to `clusterScript`. Unknown, with the reason, if its API server did not answer. */
-export function parseCluster(answer: string, via: LaneId, watched: Watched): Fact<ClusterFacts> {
+export function parseCluster(answer: string, via: HostId, watched: Watched): Fact<ClusterFacts> {
   return orUnreadable(via, () => factsOf(sectionsOf(answer), via, watched));
 }
 
 /** Reads one control plane's answer to `etcdScript`. */
-export function parseMembers(answer: string, via: LaneId): Fact<readonly EtcdMemberFact[]> {
+export function parseMembers(answer: string, via: HostId): Fact<readonly EtcdMemberFact[]> {
   return orUnreadable(via, () => parseEtcdMembers(sectionsOf(answer)));
 }
 
 /** Reads one control plane's answer to `overviewScript`. */
-export function parseOverviewAnswer(answer: string, via: LaneId): Fact<ClusterOverview> {
+export function parseOverviewAnswer(answer: string, via: HostId): Fact<ClusterOverview> {
   return orUnreadable(via, () => {
     const sections = sectionsOf(answer);
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
@@ -44,7 +44,7 @@ export function parseOverviewAnswer(answer: string, via: LaneId): Fact<ClusterOv
   });
 }
 
-function orUnreadable<T>(via: LaneId, parse: () => Fact<T>): Fact<T> {
+function orUnreadable<T>(via: HostId, parse: () => Fact<T>): Fact<T> {
   try {
     return parse();
   } catch (error) {
@@ -53,7 +53,7 @@ function orUnreadable<T>(via: LaneId, parse: () => Fact<T>): Fact<T> {
   }
 }
 
-function factsOf(sections: ReadonlyMap<string, string>, via: LaneId, watched: Watched): Fact<ClusterFacts> {
+function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Watched): Fact<ClusterFacts> {
   const why = whyUnanswered(sections, ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'pods', 'tokens', 'records']);
   if (why !== undefined) return unknown(`${via}: ${why}`);
   if (sections.get('uid')?.trim() === '') return unknown(`${via}: reading uid failed`);

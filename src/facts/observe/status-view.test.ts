@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { watchedObjects } from '../../parts/lists-of.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { encoded, recorded } from '../testing/recorded-answers.ts';
 import { parseCluster } from './parse-cluster.ts';
 import { parseStatusView, statusScript } from './status-view.ts';
 
-const via = laneId('cp-2');
+const via = toHostId('cp-2');
 const answer = recorded('cluster');
 
 describe('the view of a status', () => {

@@ -1,6 +1,6 @@
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { DEPARTED_NODES, departedIn } from '../departed-nodes.ts';
@@ -14,7 +14,7 @@ import { sectionsOf } from './sections.ts';
 
 /** The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner. */
 export type StatusView = ClusterOverview & {
-  readonly via: LaneId;
+  readonly via: HostId;
   /** Absent if there are none. */
   readonly departed?: DepartedNodes;
 };
@@ -34,7 +34,7 @@ export function statusScript(): string {
 }
 
 /** Reads one control plane's answer to `statusScript`. Unknown, with the reason, if its API server did not answer. */
-export function parseStatusView(answer: string, via: LaneId): Fact<StatusView> {
+export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
   try {
     const sections = sectionsOf(answer);
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 import { known, unknown } from '../../plan/fact.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { parsePreflight } from '../preflight/parse-preflight.ts';
 import { bareHost } from '../bare-host.ts';
@@ -205,7 +205,7 @@ export function anyCluster(names: readonly string[], workloads: readonly string[
   const some = <T>(keys: readonly string[], value: (key: string) => Arbitrary<T>) =>
     fc.subarray([...keys]).chain((chosen) => fc.record(Object.fromEntries(chosen.map((key) => [key, value(key)])))) as Arbitrary<Readonly<Record<string, T>>>;
   return fc.record({
-    via: fc.constant(laneId(names[0] ?? 'cp-1')),
+    via: fc.constant(toHostId(names[0] ?? 'cp-1')),
     uid: fc.constant('uid'),
     version: fc.constant('v1.36.3'),
     nodes: some(names, anyNode),

@@ -7,7 +7,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { isWithin } from './is-within.ts';
 
@@ -16,7 +16,7 @@ export function digestOf(documents: readonly SharedDocument[]): string {
 }
 
 /** Names of objects that were changed or deleted after they were applied. */
-function changedObjects({ board }: Scene, documents: readonly SharedDocument[]): readonly string[] {
+function changedObjects({ board }: Planning, documents: readonly SharedDocument[]): readonly string[] {
   return documents.flatMap((document) => {
     const name = nameOfObject(document as unknown as Parameters<typeof nameOfObject>[0]);
     const differs = clusterKey(`${name} has changed since it was applied`, ({ objects }) => objects?.[name] !== undefined && !isWithin(objects[name], document), String);
@@ -25,12 +25,12 @@ function changedObjects({ board }: Scene, documents: readonly SharedDocument[]):
 }
 
 /** Applies objects. The last one, a workload, carries the digest of all, so that later runs recognise them. */
-export function objectsAction(scene: Scene, title: string, documents: readonly SharedDocument[], witness: string): Planned<Action> {
+export function objectsAction(planning: Planning, title: string, documents: readonly SharedDocument[], digestHolder: string): Planned<Action> {
   const digest = digestOf(documents);
   const [last, ...before] = [...documents].reverse() as [SharedDocument & { readonly metadata: object }, ...SharedDocument[]];
   const marked = { ...last, metadata: { ...last.metadata, annotations: { [APPLIED_ANNOTATION]: digest } } };
-  const { texts } = scene.board;
+  const { texts } = planning.board;
   // If the digest differs, all objects are applied anyway.
-  const changed = scene.board.read(undefined, appliedKey(witness)) === digest ? changedObjects(scene, documents) : [];
-  return goal({ kind: 'objects', title, objects: texts.add(sharedText(...before.reverse(), marked)), witness, digest, ...(changed.length > 0 && { changed }) });
+  const changed = planning.board.read(undefined, appliedKey(digestHolder)) === digest ? changedObjects(planning, documents) : [];
+  return goal({ kind: 'objects', title, objects: texts.add(sharedText(...before.reverse(), marked)), digestHolder, digest, ...(changed.length > 0 && { changed }) });
 }

@@ -9,23 +9,23 @@ import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
 import { coreDnsGoal } from './plan-kubeadm-addons.ts';
 import { digestOf } from './objects-action.ts';
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
-function appliedSettingsAction({ wide, board, defaults }: Scene): Planned<Action> {
+function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
   const [map] = appliedSettingsObjects(wide, defaults) as [SharedDocument & { readonly data: object }];
   const digest = digestOf([map]);
   const objects = board.texts.add(sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument));
-  return goal({ kind: 'objects', title: 'the settings of the cluster file', objects, witness: APPLIED_SETTINGS.replace('/', '/ConfigMap/'), digest });
+  return goal({ kind: 'objects', title: 'the settings of the cluster file', objects, digestHolder: APPLIED_SETTINGS.replace('/', '/ConfigMap/'), digest });
 }
 
-function planNetwork(scene: Scene, context: PartContext, needs: readonly DraftNeed[]): SomeStep {
-  const { parts, board } = scene;
-  const [plugin] = applyPart(scene, parts.network, context);
+function planNetwork(planning: Planning, context: PartContext, needs: readonly DraftNeed[]): SomeStep {
+  const { parts, board } = planning;
+  const [plugin] = applyPart(planning, parts.network, context);
   if (plugin === undefined) return undefined;
   const isInstalled = kindOf(plugin.action).progress(board.reading()) === 'done';
   return board.add({
@@ -33,7 +33,7 @@ function planNetwork(scene: Scene, context: PartContext, needs: readonly DraftNe
     title: isInstalled ? 'set the CPU request of kube-proxy, which restarts its pods' : 'install the pod network',
     on: { anyOf: CONTROL_PLANES },
     needs,
-    actions: [plugin, ...applyPart(scene, parts.kubeProxy, context)],
+    actions: [plugin, ...applyPart(planning, parts.kubeProxy, context)],
   });
 }
 
@@ -51,15 +51,15 @@ export interface AddonSteps {
 }
 
 /** Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join. */
-export function planAddons(scene: Scene, nodes: readonly NodeContext[], { api, kubeProxy, images }: AddonNeeds): AddonSteps {
-  const { parts, board } = scene;
-  const context = partContext(scene, nodes);
+export function planAddons(planning: Planning, nodes: readonly NodeContext[], { api, kubeProxy, images }: AddonNeeds): AddonSteps {
+  const { parts, board } = planning;
+  const context = partContext(planning, nodes);
   const on = { anyOf: CONTROL_PLANES } as const;
-  const actions = [appliedSettingsAction(scene), coreDnsGoal(scene), ...applyPart(scene, parts.dns, context)];
+  const actions = [appliedSettingsAction(planning), coreDnsGoal(planning), ...applyPart(planning, parts.dns, context)];
   const dns = board.add({ id: 'cluster/dns', title: 'record the settings, and spread CoreDNS over the nodes', on, needs: api, actions });
-  const network = planNetwork(scene, context, [...api, ...after(kubeProxy)]);
+  const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
   const draftOf = (addon: Addon) => ({ id: `cluster/${addon.name}`, on, needs: addon.artifacts?.archive === undefined ? api : [...api, ...images] });
-  const installed = parts.addons.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(scene, addon, context) }));
-  const removed = parts.unwanted.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(scene, addon, context) }));
+  const installed = parts.addons.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }));
+  const removed = parts.unwanted.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }));
   return { network, all: [dns, network, ...installed, ...removed] };
 }

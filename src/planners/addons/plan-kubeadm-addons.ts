@@ -5,17 +5,17 @@ import type { Planned } from '../../plan/plan.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { clusterConfiguration, kubeProxyConfiguration, sharedPhaseConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 
 /** CoreDNS as kubeadm creates it. The goal is met unless somebody has deleted a part of it. */
-export function coreDnsGoal({ wide, defaults, board }: Scene): Planned<Action> {
+export function coreDnsGoal({ wide, defaults, board }: Planning): Planned<Action> {
   const config = board.texts.contentOf(sharedText(sharedPhaseConfiguration, clusterConfiguration(wide, defaults)));
   return goal({ kind: 'kubeadm-addon', addon: 'coredns', config });
 }
 
 /** Drafts kube-proxy if somebody has deleted it. */
-export function planKubeProxy({ wide, defaults, parts, board }: Scene, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
+export function planKubeProxy({ wide, defaults, parts, board }: Planning, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
   if (parts.kubeProxy.owner === 'user') return undefined;
   const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
   return board.add({

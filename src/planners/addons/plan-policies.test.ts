@@ -7,7 +7,7 @@ import { planDeploy, plannedParts } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withCluster } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, withCluster } from '../testing/running.ts';
 import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
 import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
 
@@ -19,14 +19,14 @@ const fileWith = (policy?: 'enabled' | 'disabled') => {
 };
 const bare = bareMachines(fileWith());
 /** A cluster of kubewright 0.1.0: without the controller, and without a version of the defaults in its record. */
-const older = withCluster(livingSnapshot(fileWith('disabled')), ({ configMaps }) => ({
+const older = withCluster(runningSnapshot(fileWith('disabled')), ({ configMaps }) => ({
   configMaps: {
     ...configMaps,
     'kube-system/kubeadm-config': { ClusterConfiguration: foreign('{}') },
     'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}'), digest: foreign('0') },
   },
 }));
-const enforced = livingSnapshot(fileWith('enabled'));
+const enforced = runningSnapshot(fileWith('enabled'));
 
 function stepsFor(policy: 'enabled' | 'disabled' | undefined, snapshot: Snapshot): readonly string[] {
   const { plan } = planDeploy(inputFor(fileWith(policy), snapshot));

@@ -7,8 +7,8 @@ import { judgeQuorum } from '../../model/quorum.ts';
 import type { QuorumMember, QuorumVerdict } from '../../model/quorum.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { QuorumNotes } from '../removal/remove-node.ts';
-import { laneOfNode, peerURLOf } from '../deploy/planning.ts';
-import type { Scene } from '../deploy/planning.ts';
+import { hostIdOfNode, peerURLOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import type { DeployStep } from './step-types.ts';
 
 const membersKey = clusterKey(
@@ -29,11 +29,11 @@ export interface ExpectedMember extends QuorumMember {
  * The members after the steps so far. A member counts as down only if this run cannot work on its machine. Any other may be restarting, or the plan may repair it. The gates decide
  * about those on fresh facts.
  */
-export function expectedMembers(scene: Scene, contexts: readonly NodeContext[]): readonly ExpectedMember[] {
-  return (scene.board.read(undefined, membersKey) ?? []).flatMap((member): readonly ExpectedMember[] => {
+export function expectedMembers(planning: Planning, contexts: readonly NodeContext[]): readonly ExpectedMember[] {
+  return (planning.board.read(undefined, membersKey) ?? []).flatMap((member): readonly ExpectedMember[] => {
     const isOwner = ({ node }: NodeContext): boolean => (member.name === '' ? member.peerURLs.includes(peerURLOf(node.address.openFor(node.name))) : member.name === node.name);
     const owner = member.isHealthy ? undefined : contexts.find(isOwner);
-    if (!member.isHealthy && (owner === undefined || isOutOfReach(scene, owner)))
+    if (!member.isHealthy && (owner === undefined || isOutOfReach(planning, owner)))
       return [{ ...member, name: owner?.node.name ?? (member.name || member.peerURLs.join(', ')), isAwaited: false }];
     // An interrupted join is finished or undone before the next one starts.
     return member.isLearner || member.name === '' ? [] : [{ ...member, isHealthy: true, isAwaited: !member.isHealthy }];
@@ -41,9 +41,9 @@ export function expectedMembers(scene: Scene, contexts: readonly NodeContext[]):
 }
 
 /** An unreachable machine without a Node object has its own error. */
-function isOutOfReach({ board, leftOut }: Scene, context: NodeContext): boolean {
+function isOutOfReach({ board, leftOut }: Planning, context: NodeContext): boolean {
   const { name } = context.node;
-  return (hostTraces(board.reading(laneOfNode(context))) === 'unknown' || leftOut.has(name)) && board.read(undefined, registeredKey(name)) === true;
+  return (hostTraces(board.reading(hostIdOfNode(context))) === 'unknown' || leftOut.has(name)) && board.read(undefined, registeredKey(name)) === true;
 }
 
 export const judgeRestart = (members: readonly ExpectedMember[], node: string): QuorumVerdict =>
@@ -78,9 +78,9 @@ function turnsOf(steps: readonly DeployStep[], first: readonly ExpectedMember[])
   for (const { on, title, gates, actions } of steps) {
     for (const gate of gates) {
       if (gate.gate === 'etcd-spared') turns.push({ node: gate.node, title, isJoin: false, members, verdict: judgeRestart(members, gate.node) });
-      if (gate.gate !== 'etcd-joinable' || !('lane' in on)) continue;
-      turns.push({ node: on.lane, title, isJoin: true, members, verdict: judgeQuorum(members, { change: 'joins' }) });
-      if (turns.at(-1)?.verdict.isPermitted === true) members = [...members, { name: on.lane, peerURLs: [], isLearner: false, isHealthy: true, isAwaited: false }];
+      if (gate.gate !== 'etcd-joinable' || !('hostId' in on)) continue;
+      turns.push({ node: on.hostId, title, isJoin: true, members, verdict: judgeQuorum(members, { change: 'joins' }) });
+      if (turns.at(-1)?.verdict.isPermitted === true) members = [...members, { name: on.hostId, peerURLs: [], isLearner: false, isHealthy: true, isAwaited: false }];
     }
     for (const { action } of actions)
       if (action.kind === 'member-absent') members = members.filter(({ name, peerURLs }) => name !== action.node && !peerURLs.includes(action.peerURL));

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { bareSnapshot } from '../../facts/bare-host.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { SomeStep } from './step-handle.ts';
 import { after } from './step-handle.ts';
 import { DraftBoard } from './draft-board.ts';
 import type { Draft } from './step-types.ts';
 import { goal } from './step-types.ts';
 
-const lane = laneId('w-1');
+const hostId = toHostId('w-1');
 
 /** A step on a bare machine, whose goal is met or not. */
 const draft = (id: string, { isMet = false, needs = [] }: { readonly isMet?: boolean; readonly needs?: readonly SomeStep[] } = {}): Draft => ({
   id,
   title: id,
-  on: { lane },
+  on: { hostId },
   needs: after(...needs),
   actions: [goal(isMet ? { kind: 'absent', path: '/etc/some-file', because: 'a test', secret: false } : { kind: 'module', name: id })],
 });
 
-const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot([lane], [{ probe: 'file', path: '/etc/some-file', text: false }]));
+const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot([hostId], [{ probe: 'file', path: '/etc/some-file', text: false }]));
 const outline = (board: DraftBoard): readonly string[] => board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
 
 describe('a step that needs another', () => {
@@ -36,7 +36,7 @@ describe('a step that needs another', () => {
 
   it('is refused with the other', () => {
     const board = newBoard();
-    expect(board.add(draft('b', { needs: [board.refuse('a', lane, 'a test')] })).state).toBe('refused');
+    expect(board.add(draft('b', { needs: [board.refuse('a', hostId, 'a test')] })).state).toBe('refused');
     expect(board.refused().at(-1)?.why).toBe('needs a, which is skipped');
   });
 });
@@ -45,5 +45,5 @@ it('throws on a second step with the same id, which would replace the first one 
   const board = newBoard();
   board.add(draft('a'));
   expect(() => board.addMeans(draft('a'))).toThrow('two steps have the id a');
-  expect(() => board.refuse('a', lane, 'a test')).toThrow('two steps have the id a');
+  expect(() => board.refuse('a', hostId, 'a test')).toThrow('two steps have the id a');
 });

@@ -6,7 +6,7 @@ import type { Snapshot, View } from '../../facts/snapshot.ts';
 import { readThrough, recordBasis } from '../../plan/basis.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact, FactKey, Reading } from '../../plan/fact.ts';
-import type { LaneId, Need, Planned } from '../../plan/plan.ts';
+import type { HostId, Need, Planned } from '../../plan/plan.ts';
 import { collectTexts } from '../../plan/texts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { waitsFor } from '../../plan/waits-for.ts';
@@ -17,7 +17,7 @@ import type { DeployPlan, DeployStep, Draft } from './step-types.ts';
 /** A step that is not planned. Either a fact that it relies on could not be observed, or a step that it needs is refused. */
 export interface RefusedStep {
   readonly id: string;
-  readonly lane: LaneId | undefined;
+  readonly hostId: HostId | undefined;
   readonly why: string;
   /** Nobody knows whether the step is needed, and another refused step has the same cause. Users need not see it. */
   readonly isImplied?: true;
@@ -31,7 +31,7 @@ export class DraftBoard {
   readonly texts = collectTexts();
   readonly #basis = recordBasis();
   readonly #observed: Snapshot;
-  readonly #hosts: Record<LaneId, Fact<HostFacts>>;
+  readonly #hosts: Record<HostId, Fact<HostFacts>>;
   #cluster: Snapshot['cluster'];
   readonly #steps = new Map<string, DeployStep>();
   readonly #refused = new Map<string, RefusedStep>();
@@ -47,14 +47,14 @@ export class DraftBoard {
     this.#cluster = observed.cluster;
   }
 
-  /** Facts after the steps so far, for the planner of one lane. Without a lane, only those of the cluster. */
-  reading(lane?: LaneId): Reading<View> {
-    return this.#readingOf(this.#view(lane), lane);
+  /** Facts after the steps so far, for the planner of one host. Without a host, only those of the cluster. */
+  reading(hostId?: HostId): Reading<View> {
+    return this.#readingOf(this.#view(hostId), hostId);
   }
 
   /** The answer, or undefined if it could not be observed. */
-  read<T>(lane: LaneId | undefined, key: FactKey<View, T>): T | undefined {
-    const fact = this.reading(lane).read(key);
+  read<T>(hostId: HostId | undefined, key: FactKey<View, T>): T | undefined {
+    const fact = this.reading(hostId).read(key);
     return fact.state === 'known' ? fact.value : undefined;
   }
 
@@ -66,7 +66,7 @@ export class DraftBoard {
     if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
     const blocked = this.#refuseBlocked(draft);
     if (blocked !== undefined) return blocked;
-    if (judged.unseen !== undefined) return this.refuse(draft.id, laneOf(draft), `could not check whether to ${judged.unseen}`);
+    if (judged.unseen !== undefined) return this.refuse(draft.id, hostIdOf(draft), `could not check whether to ${judged.unseen}`);
     // Offered steps run before this one, and change the predicted facts too.
     const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
     return this.#plan(draft, pending, after);
@@ -83,15 +83,15 @@ export class DraftBoard {
   }
 
   /** Changes the predicted facts of a host if steps do more than their actions predict. */
-  foretell(lane: LaneId, change: (host: HostFacts) => HostFacts): void {
-    const host = this.#hosts[lane];
-    if (host?.state === 'known') this.#hosts[lane] = known(change(host.value));
+  predict(hostId: HostId, change: (host: HostFacts) => HostFacts): void {
+    const host = this.#hosts[hostId];
+    if (host?.state === 'known') this.#hosts[hostId] = known(change(host.value));
   }
 
   /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
   addMeans(draft: Draft): StepHandle {
     this.#askAll(draft);
-    return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(laneOf(draft))));
+    return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))));
   }
 
   /** Offers a helper step that has no goal of its own. It is planned before the first step with a goal that needs it, or not at all. */
@@ -108,20 +108,20 @@ export class DraftBoard {
   }
 
   /** Facts after the steps so far. */
-  foretold(): Snapshot {
+  predicted(): Snapshot {
     return { hosts: { ...this.#hosts }, cluster: this.#cluster };
   }
 
-  refuse(id: string, lane: LaneId | undefined, why: string): StepHandle {
+  refuse(id: string, hostId: HostId | undefined, why: string): StepHandle {
     this.#expectNoStep(id);
-    this.#refused.set(id, { id, lane, why });
+    this.#refused.set(id, { id, hostId, why });
     return handle(id, 'refused');
   }
 
   /** Refuses a step that may have run long ago, because the step `cause` of its machine is refused. */
-  refuseWith(id: string, lane: LaneId, cause: StepHandle): StepHandle {
+  refuseWith(id: string, hostId: HostId, cause: StepHandle): StepHandle {
     this.#expectNoStep(id);
-    this.#refused.set(id, { id, lane, why: `needs ${cause.id}, which is skipped`, isImplied: true });
+    this.#refused.set(id, { id, hostId, why: `needs ${cause.id}, which is skipped`, isImplied: true });
     return handle(id, 'refused');
   }
 
@@ -143,16 +143,16 @@ export class DraftBoard {
     return { desired, basis: this.#basis.relied(), steps: this.steps(), texts: this.texts.all() };
   }
 
-  #readingOf(facts: View, lane: LaneId | undefined): Reading<View> {
-    return readThrough(this.#basis, { facts, observed: this.#observedView(lane), ...(lane !== undefined && { lane }) });
+  #readingOf(facts: View, hostId: HostId | undefined): Reading<View> {
+    return readThrough(this.#basis, { facts, observed: this.#observedView(hostId), ...(hostId !== undefined && { hostId }) });
   }
 
-  #view(lane: LaneId | undefined): View {
-    return { host: lane === undefined ? unknown('no single host') : hostOf({ hosts: this.#hosts, cluster: this.#cluster }, lane), cluster: this.#cluster };
+  #view(hostId: HostId | undefined): View {
+    return { host: hostId === undefined ? unknown('no single host') : hostOf({ hosts: this.#hosts, cluster: this.#cluster }, hostId), cluster: this.#cluster };
   }
 
-  #observedView(lane: LaneId | undefined): View {
-    return { host: lane === undefined ? unknown('no single host') : hostOf(this.#observed, lane), cluster: this.#observed.cluster };
+  #observedView(hostId: HostId | undefined): View {
+    return { host: hostId === undefined ? unknown('no single host') : hostOf(this.#observed, hostId), cluster: this.#observed.cluster };
   }
 
   #askAll({ actions }: Draft): void {
@@ -165,7 +165,7 @@ export class DraftBoard {
 
   #refuseBlocked(draft: Draft): StepHandle | undefined {
     const blocker = draft.needs?.find(({ step, when }) => when === 'succeeded' && this.#refused.has(step.id))?.step;
-    return blocker && this.refuse(draft.id, laneOf(draft), `needs ${blocker.id}, which is skipped`);
+    return blocker && this.refuse(draft.id, hostIdOf(draft), `needs ${blocker.id}, which is skipped`);
   }
 
   /** Plans the offered steps that the draft needs. Returns true if there were any. */
@@ -180,13 +180,13 @@ export class DraftBoard {
 
   /** Finds the actions of a draft that are still to be done. Each is judged on the predicted result of those before it. `unseen`: the first that cannot be judged. */
   #judge(draft: Draft): Judged {
-    const lane = laneOf(draft);
+    const hostId = hostIdOf(draft);
     const pending: Planned<Action>[] = [];
-    let after = this.#view(lane);
+    let after = this.#view(hostId);
     let unseen: string | undefined;
     for (const planned of draft.actions) {
       const bound = kindOf(planned.action);
-      const progress = planned.role === 'means' ? 'absent' : bound.progress(this.#readingOf(after, lane));
+      const progress = planned.role === 'means' ? 'absent' : bound.progress(this.#readingOf(after, hostId));
       if (progress === 'done') continue;
       if (progress === 'unknown') unseen ??= bound.words();
       pending.push(planned);
@@ -215,8 +215,8 @@ export class DraftBoard {
       actions: [...first, ...pending],
     });
     for (const what of takesDown) this.#lastDown.set(what, id);
-    const lane = laneOf(draft);
-    if (lane !== undefined) this.#hosts[lane] = after.host;
+    const hostId = hostIdOf(draft);
+    if (hostId !== undefined) this.#hosts[hostId] = after.host;
     this.#cluster = after.cluster;
     return handle(id, 'planned');
   }
@@ -234,8 +234,8 @@ export class DraftBoard {
 
 const handle = (id: string, state: StepHandle['state']): StepHandle => ({ id, state }) as StepHandle;
 
-function laneOf(draft: Draft): LaneId | undefined {
-  return 'lane' in draft.on ? draft.on.lane : undefined;
+function hostIdOf(draft: Draft): HostId | undefined {
+  return 'hostId' in draft.on ? draft.on.hostId : undefined;
 }
 
 const SHOWN_GOALS = 3;

@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import type { Disruption } from '../../actions/disruption.ts';
 import type { Reported } from '../../model/reported.ts';
-import type { LaneId, Plan, Planned, Step } from '../../plan/plan.ts';
+import type { HostId, Plan, Planned, Step } from '../../plan/plan.ts';
 import type { TurnOnControlPlane } from './disruption-guard.ts';
 import type { DraftNeed } from './step-handle.ts';
 
@@ -54,7 +54,7 @@ export function leftOutOf(pool: string): string | undefined {
 export interface Draft {
   readonly id: string;
   readonly title: string;
-  readonly on: { readonly lane: LaneId } | { readonly anyOf: Pool };
+  readonly on: { readonly hostId: HostId } | { readonly anyOf: Pool };
   readonly needs?: readonly DraftNeed[];
   /** Conditions besides those that follow from what it disrupts. */
   readonly gates?: readonly Gate[];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Disruption } from '../../actions/disruption.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import { parseReported } from '../../model/reported.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from './draft-board.ts';
 import type { Draft } from './step-types.ts';
 import { means } from './step-types.ts';
@@ -10,13 +10,13 @@ import { Turns } from './turns.ts';
 
 const names = ['cp-1', 'cp-2', 'cp-3'];
 const controlPlanes = names.map((node, index) => ({ node, server: parseReported('server', `https://10.0.0.${index + 1}:6443`), peerURL: `https://10.0.0.${index + 1}:2380` }));
-const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot(names.map(laneId)));
+const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot(names.map(toHostId)));
 const outline = (board: DraftBoard): readonly string[] => board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
 
 const on = (node: string, ...disrupts: readonly Disruption[]): Draft => ({
   id: [node, ...disrupts].join('/'),
   title: '',
-  on: { lane: laneId(node) },
+  on: { hostId: toHostId(node) },
   disrupts,
   actions: [means({ kind: 'tokens-read' })],
 });

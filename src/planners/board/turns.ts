@@ -1,5 +1,5 @@
-import type { LaneId } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from './draft-board.ts';
 import type { Draft } from './step-types.ts';
 import type { ServingNode } from './disruption-guard.ts';
@@ -49,8 +49,8 @@ export class Turns {
   }
 
   /** Refuses a step, and with it the later ones. */
-  refuse(id: string, lane: LaneId, why: string): StepHandle {
-    return this.#follow(this.#board.refuse(id, lane, why));
+  refuse(id: string, hostId: HostId, why: string): StepHandle {
+    return this.#follow(this.#board.refuse(id, hostId, why));
   }
 
   /** Lets the next step wait for steps that another planner has drafted after `needs()`. Does nothing if none of them is planned or refused. */
@@ -90,7 +90,7 @@ export class Turns {
 
   #inTurn(draft: Draft): Draft {
     const { controlPlanes = [], gateDeadlineMs = TURN_DEADLINE_MS } = this.#order;
-    const own = controlPlanes.find(({ node }) => 'lane' in draft.on && laneId(node) === draft.on.lane);
+    const own = controlPlanes.find(({ node }) => 'hostId' in draft.on && toHostId(node) === draft.on.hostId);
     const turn = own && { own, others: controlPlanes.filter((other) => other !== own), gateDeadlineMs };
     return { ...draft, needs: [...this.needs(), ...(draft.needs ?? [])], ...(turn !== undefined && { turn }) };
   }

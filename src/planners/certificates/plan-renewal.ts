@@ -1,4 +1,4 @@
-import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { authorityProbes, expiredAuthorityKey, expiredKey, expiryProbes, kubeletExpiredKey, renewalMarkKey } from '../../facts/expiring-certificates.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
@@ -6,14 +6,14 @@ import { CONTROL_PLANE_COMPONENTS, PKI_DIR, manifestPath } from '../../facts/kub
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
-import type { LaneId, Slot } from '../../plan/plan.ts';
+import type { HostId, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import { byNode, isPlanned, after, ofNodes } from '../board/step-handle.ts';
 import type { StepHandle, SomeStep, StepsByNode, DraftNeed } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import type { RefusedStep } from '../board/draft-board.ts';
-import { laneOfNode, servingNodes } from '../deploy/planning.ts';
+import { hostIdOfNode, servingNodes } from '../deploy/planning.ts';
 import { RENEWAL_TITLE, renewalActions } from '../settings/plan-certificate-renewal.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
@@ -54,14 +54,14 @@ const READY_SECONDS = 300;
  */
 export function planRenewal({ cluster, desired, snapshot }: RenewalInput): RenewalAnswer {
   const board = new DraftBoard(snapshot);
-  const { trusted } = compareAuthorities(snapshot.hosts, controlPlaneLanes(cluster.nodes));
+  const { trusted } = compareAuthorities(snapshot.hosts, controlPlaneIds(cluster.nodes));
   const nodes = renewableNodes(board, cluster, trusted);
   const controlPlanes = nodes.filter(({ node }) => node.role === 'control-plane');
   const lost = controlPlanes.filter((context) => isLost(board, context));
   const obstacle = expiredAuthority(board, controlPlanes) ?? obstacleTo(cluster, snapshot, { controlPlanes, lost });
   if (obstacle !== undefined) return { obstacle };
   const written = byNode(controlPlanes, (context) => planWriting(board, context));
-  const signer = controlPlanes.map(laneOfNode).find((lane) => board.read(lane, fileKey(CA_KEY))?.type === 'file');
+  const signer = controlPlanes.map(hostIdOfNode).find((hostId) => board.read(hostId, fileKey(CA_KEY))?.type === 'file');
   const kubelets = byNode(nodes, (context) => planKubelet(board, context, signer, written.get(context.node.name)));
   const renewed = planRestarts(board, controlPlanes, { written, kubelets, isRecovery: lost.length > 0 });
   const concerned = [...new Set([...controlPlanes, ...nodes.filter(({ node }) => isPlanned(kubelets.get(node.name)))])];
@@ -71,12 +71,12 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
 
 /** Whether certificates of this control plane have expired, or an earlier run has not yet restarted everything that uses them. */
 function isLost(board: DraftBoard, context: NodeContext): boolean {
-  const lane = laneOfNode(context);
-  return [expiredKey, kubeletExpiredKey].some((key) => (board.read(lane, key) ?? '') !== '') || board.read(lane, renewalMarkKey)?.type === 'file';
+  const hostId = hostIdOfNode(context);
+  return [expiredKey, kubeletExpiredKey].some((key) => (board.read(hostId, key) ?? '') !== '') || board.read(hostId, renewalMarkKey)?.type === 'file';
 }
 
 function expiredAuthority(board: DraftBoard, controlPlanes: readonly NodeContext[]): RenewalObstacle | undefined {
-  const found = controlPlanes.map((context) => ({ name: context.node.name, path: board.read(laneOfNode(context), expiredAuthorityKey) ?? '' })).find(({ path }) => path !== '');
+  const found = controlPlanes.map((context) => ({ name: context.node.name, path: board.read(hostIdOfNode(context), expiredAuthorityKey) ?? '' })).find(({ path }) => path !== '');
   return found && { why: `the CA in ${found.path} on ${found.name} has expired, so nobody would accept certificates that it signs`, hint: NEW_CA_HINT };
 }
 
@@ -111,38 +111,38 @@ function planWriting(board: DraftBoard, context: NodeContext): StepHandle {
   return board.add({
     id: `${name}/expired-certificates`,
     title: 'replace expired certificates',
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     actions: [goal({ kind: 'certificates-written', node: name })],
   });
 }
 
 /** Drafts a new client certificate for a kubelet whose own has expired. Other kubelets renew theirs. */
-function planKubelet(board: DraftBoard, context: NodeContext, signer: LaneId | undefined, written: SomeStep): SomeStep {
+function planKubelet(board: DraftBoard, context: NodeContext, signer: HostId | undefined, written: SomeStep): SomeStep {
   const { name } = context.node;
-  const lane = laneOfNode(context);
+  const hostId = hostIdOfNode(context);
   const id = `${name}/kubelet-certificate`;
-  if ((board.read(lane, kubeletExpiredKey) ?? '') === '') return undefined;
-  if (signer === undefined) return board.refuse(id, lane, `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`);
+  if ((board.read(hostId, kubeletExpiredKey) ?? '') === '') return undefined;
+  if (signer === undefined) return board.refuse(id, hostId, `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`);
   const publicKey: Slot<'text'> = { slot: slotId(`kubelet-key/${name}`), type: 'text', secret: false, shown: `public key of the kubelet of ${name}` };
   const certificate: Slot<'text'> = { slot: slotId(`kubelet-certificate/${name}`), type: 'text', secret: false, shown: `client certificate of the kubelet of ${name}` };
   const key = board.addMeans({
     id: `${name}/kubelet-key`,
     title: 'make a new key for the kubelet',
-    on: { lane },
+    on: { hostId },
     needs: after(written),
     actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
   });
   const signature = board.addMeans({
     id: `${name}/kubelet-signature`,
     title: `sign the certificate of ${name}'s kubelet`,
-    on: { lane: signer },
+    on: { hostId: signer },
     needs: after(key),
     actions: [means({ kind: 'kubelet-signature', node: name, publicKey, slot: certificate })],
   });
   return board.add({
     id,
     title: 'start the kubelet with a new certificate',
-    on: { lane },
+    on: { hostId },
     needs: after(signature),
     actions: [goal({ kind: 'kubelet-client-certificate', node: name, certificate })],
   });
@@ -162,7 +162,7 @@ function planRestarts(board: DraftBoard, controlPlanes: readonly NodeContext[], 
   for (const context of controlPlanes) {
     const { name } = context.node;
     const actions = renewalActions(board, context, { areWritten: isPlanned(written.get(name)) });
-    turns.addMeans({ id: `${name}/certificates`, title: RENEWAL_TITLE, on: { lane: laneOfNode(context) }, actions });
+    turns.addMeans({ id: `${name}/certificates`, title: RENEWAL_TITLE, on: { hostId: hostIdOfNode(context) }, actions });
   }
   return turns.needs();
 }
@@ -174,13 +174,13 @@ function planRestarts(board: DraftBoard, controlPlanes: readonly NodeContext[], 
 function planProofs(board: DraftBoard, concerned: readonly NodeContext[], needs: readonly DraftNeed[], kubelets: StepsByNode): void {
   for (const context of concerned) {
     const { name, address } = context.node;
-    const lane = laneOfNode(context);
-    const file = board.read(lane, servingKey) ?? '';
+    const hostId = hostIdOfNode(context);
+    const file = board.read(hostId, servingKey) ?? '';
     if (file === '') continue;
     board.addMeans({
       id: `${name}/kubelet-port`,
       title: 'check the certificate of the kubelet',
-      on: { lane },
+      on: { hostId },
       needs: [...needs, ...after(kubelets.get(name))],
       actions: [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports: [{ port: 10_250, certificate: file }] })],
     });

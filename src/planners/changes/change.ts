@@ -75,7 +75,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.kubeProxy.config.',
   // addons/plan-addons.ts
   'spec.addons.',
-  // Every planner reads `Scene.defaults`.
+  // Every planner reads `Planning.defaults`.
   'spec.defaults',
 ];
 

@@ -6,7 +6,7 @@ import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/cont
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
 import type { NodeName } from '../../model/scope.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -57,7 +57,7 @@ const sortedArgs = (args: readonly HeldArg[]): readonly string[] => args.map(({ 
 export function nodeSettingChanges(cluster: Cluster, board: DraftBoard): readonly NodeChange[] {
   const patches = patchReader(board);
   return cluster.nodes
-    .filter(({ name, role }) => joinState(name, role, board.reading(laneId(name))) === 'joined')
+    .filter(({ name, role }) => joinState(name, role, board.reading(toHostId(name))) === 'joined')
     .flatMap((node) => {
       const components = node.role === 'control-plane' ? controlPlaneComponents : [];
       return [...components.flatMap((component) => flagChanges(node, component, { board, patches })), ...kubeletChanges(node, patches)];
@@ -70,7 +70,7 @@ type PatchReader = (node: NodeName, path: string) => unknown;
 function patchReader(board: DraftBoard): PatchReader {
   const parsed = new Map<string, unknown>();
   return (node, path) => {
-    const file = board.read(laneId(node), fileKey(path));
+    const file = board.read(toHostId(node), fileKey(path));
     if (file?.type !== 'file' || file.text === undefined) return undefined;
     if (!parsed.has(file.text)) parsed.set(file.text, readYaml(file.text));
     return parsed.get(file.text);
@@ -87,10 +87,10 @@ const argumentsKey = (program: string) =>
 
 /** Finds flags of the file that the running process lacks, and flags of the node's patch that the file no longer has. */
 function flagChanges({ name, args }: ClusterNode, component: ControlPlaneComponent, { board, patches }: Seen): readonly NodeChange[] {
-  const lane = laneId(name);
+  const hostId = toHostId(name);
   const program = CONTROL_PLANE_PROGRAMS[component];
   const wanted = args.openFor(name)[component].map((arg) => `--${arg.name}=${arg.value}`);
-  const running = board.read(lane, argumentsKey(program)) ?? '';
+  const running = board.read(hostId, argumentsKey(program)) ?? '';
   const missing = running === '' ? [] : wanted.filter((arg) => !running.split('\n').includes(arg));
   const path = componentPatch(component);
   const patch = patches(name, path);

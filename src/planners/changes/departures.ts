@@ -1,13 +1,13 @@
 import { whyAlive } from '../../facts/decisions/node-death.ts';
 import { isDrained } from '../../facts/cluster-facts.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
-import { whyStrange } from '../../facts/unrecognised-node.ts';
+import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { Role } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Unsupported } from './change.ts';
 import { whyNotNode } from './machine-of-node.ts';
@@ -28,7 +28,7 @@ export interface Removal {
   /** Its name in the cluster. */
   readonly node: string;
   readonly role: Role;
-  readonly lane: LaneId;
+  readonly hostId: HostId;
   readonly health: LeavingHealth;
   readonly consent: DepartureConsent;
   /** The name in the file with which its machine joins again. */
@@ -89,7 +89,7 @@ const STAYS = 'stays as it is: wipe it before it starts again';
 
 /** Returns the removal of a node that the file does not have, or why it is impossible. */
 export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context: DepartureContext): Removal | Unsupported {
-  const lane = laneId(node);
+  const hostId = toHostId(node);
   const refuse = (why: string, option?: string): Unsupported => ({
     where: `node ${node}`,
     why: `this change would remove it from the cluster. It cannot leave: ${why}`,
@@ -97,17 +97,17 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
   });
   const isDead = context.dead.has(node);
   const address = addressOf(board, node);
-  if (hostTraces(board.reading(lane)) === 'unknown') {
+  if (hostTraces(board.reading(hostId)) === 'unknown') {
     if (!isDead) return refuse('its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back', `--dead ${node}`);
     const alive = board.read(undefined, aliveKey(node));
     if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
-    return { node, role, lane, health: 'dead', abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
+    return { node, role, hostId, health: 'dead', abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
   }
   // The removal would clean the old machine, and leave the new one as it is.
   if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
-  const why = whyNotNode(board, { node, lane }, context);
-  return why === undefined ? { node, role, lane, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
+  const why = whyNotNode(board, { node, hostId }, context);
+  return why === undefined ? { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
 }
 
 const refusalOf =
@@ -117,16 +117,16 @@ const refusalOf =
 /** Returns how a node leaves the cluster and joins again, or why it cannot. */
 export function judgeRejoining(board: DraftBoard, change: Rejoining, context: DepartureContext): Departure {
   const { node, role, to, what } = change;
-  const lane = laneId(to);
-  const rejoins = { node, role, lane, successor: to, consent: 'rejoin', what: `leaves the cluster and joins again: ${what}` } as const;
-  switch (hostTraces(board.reading(lane))) {
+  const hostId = toHostId(to);
+  const rejoins = { node, role, hostId, successor: to, consent: 'rejoin', what: `leaves the cluster and joins again: ${what}` } as const;
+  switch (hostTraces(board.reading(hostId))) {
     case 'unknown':
       return refusalOf(change)('its machine is unreachable at the address in the cluster file');
     case 'some': {
       const old = addressOf(board, node);
       if (to === node && old === board.read(undefined, departedKey(node)) && old !== undefined && !context.addresses.has(old)) return actsAsNode(node, old);
       if (context.dead.has(node)) return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
-      const why = whyNotNode(board, { node, lane }, context);
+      const why = whyNotNode(board, { node, hostId }, context);
       return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why);
     }
     case 'none':
@@ -143,25 +143,25 @@ const actsAsNode = (node: string, address: string): Unsupported => ({
 });
 
 function hasFormerMachine(board: DraftBoard, node: string, context: DepartureContext): boolean {
-  const lane = laneId(formerMachine(node));
-  return hostTraces(board.reading(lane)) === 'some' && whyNotNode(board, { node, lane }, context) === undefined;
+  const hostId = toHostId(formerMachine(node));
+  return hostTraces(board.reading(hostId)) === 'some' && whyNotNode(board, { node, hostId }, context) === undefined;
 }
 
 function leavesFormer(board: DraftBoard, { node, role, to, what }: Rejoining): Removal {
   const changes = `leaves the cluster, and another machine joins under its name: ${what}`;
-  return { node, role, lane: laneId(formerMachine(node)), successor: to, health: healthOf(board, node), consent: 'rejoin', what: changes };
+  return { node, role, hostId: toHostId(formerMachine(node)), successor: to, health: healthOf(board, node), consent: 'rejoin', what: changes };
 }
 
 /** The machine is bare, and the cluster has a node of its name. Either it was reinstalled, or another machine had the name. */
 function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureContext): Departure {
   const { node, role, to } = change;
-  const lane = laneId(to);
-  const leftOut = whyStrange(to, role, board.reading(lane));
+  const hostId = toHostId(to);
+  const leftOut = whyUnrecognised(to, role, board.reading(hostId));
   const alive = board.read(undefined, aliveKey(node)) ?? 'the cluster did not answer';
   if (alive !== '') {
-    const former = laneId(formerMachine(node));
+    const former = toHostId(formerMachine(node));
     if (hostTraces(board.reading(former)) === 'some') {
-      const why = whyNotNode(board, { node, lane: former }, context);
+      const why = whyNotNode(board, { node, hostId: former }, context);
       return why === undefined ? leavesFormer(board, change) : refusalOf(change)(why);
     }
     if (change.isBare === true) return { leftOut: `${leftOut}. The old node still runs: ${alive}`, node: to };
@@ -169,9 +169,9 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
   }
   if (context.reinstalled?.has(node) === false) return { leftOut, node: to };
   const changes = 'has a reinstalled or replaced machine. The old node leaves the cluster, and the machine joins';
-  const removal = { node, role, lane, successor: to, health: 'dead', consent: 'reinstalled', what: changes } as const;
+  const removal = { node, role, hostId, successor: to, health: 'dead', consent: 'reinstalled', what: changes } as const;
   const old = addressOf(board, node);
-  if (old === undefined || context.addresses.has(old) || hostTraces(board.reading(laneId(formerMachine(node)))) === 'none') return removal;
+  if (old === undefined || context.addresses.has(old) || hostTraces(board.reading(toHostId(formerMachine(node)))) === 'none') return removal;
   return { ...removal, abandoned: old, what: `${changes}. The old machine at ${old} ${STAYS}` };
 }
 
@@ -179,9 +179,9 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
  * Returns how a machine joins again that left the cluster without being cleaned, such as a dead one. Undefined if the machine does not prove that it was this node of this cluster.
  */
 export function judgeReturning(board: DraftBoard, { node, role }: { readonly node: string; readonly role: Role }, context: DepartureContext): Removal | undefined {
-  const lane = laneId(node);
-  if (hostTraces(board.reading(lane)) !== 'some' || whyNotNode(board, { node, lane }, context) !== undefined) return undefined;
-  return { node, role, lane, successor: node, health: 'dead', consent: 'rejoin', what: 'joins again: its machine still has files from its time as a node of this cluster' };
+  const hostId = toHostId(node);
+  if (hostTraces(board.reading(hostId)) !== 'some' || whyNotNode(board, { node, hostId }, context) !== undefined) return undefined;
+  return { node, role, hostId, successor: node, health: 'dead', consent: 'rejoin', what: 'joins again: its machine still has files from its time as a node of this cluster' };
 }
 
 /** A control plane without a healthy etcd member is down, even if its kubelet reports that it is Ready. */

@@ -7,14 +7,14 @@ import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, withCluster } from '../testing/running.ts';
+import { runningSnapshot, withCluster } from '../testing/running.ts';
 
 const KUBEADM_CONFIG = 'kube-system/kubeadm-config';
 const cluster = clusterOf(plainEntry);
-const made = livingSnapshot(cluster);
+const made = runningSnapshot(cluster);
 
 /** The cluster after a run, with registered addresses of its nodes. Somebody has changed kubeadm's configuration. */
-function living(configuration: object = {}): Snapshot {
+function running(configuration: object = {}): Snapshot {
   return withCluster(made, ({ nodes, configMaps }) => {
     const { ClusterConfiguration = '' } = configMaps[KUBEADM_CONFIG] ?? {};
     return {
@@ -34,14 +34,14 @@ function configurationOf({ cluster: seen }: Snapshot): Readonly<Record<string, u
 const changes = (snapshot: Snapshot, entry: Partial<ClusterEntry> = {}): readonly string[] =>
   planDeploy(inputFor(clusterOf({ ...plainEntry, ...entry }), snapshot)).unsupported.map(({ where }) => where);
 
-it('a cluster that is as the file says has nothing to refuse', () => expect(changes(living())).toEqual([]));
+it('a cluster that is as the file says has nothing to refuse', () => expect(changes(running())).toEqual([]));
 
 describe('defaults of a running cluster are those that it was created with', () => {
   const flagsOf = (component: string, snapshot: Snapshot): readonly string[] =>
     ((configurationOf(snapshot)[component] as { extraArgs?: readonly { name: string }[] }).extraArgs ?? []).map(({ name }) => name);
   /** A cluster from before the defaults had versions. */
   const first = (): Snapshot => {
-    const older = living({ apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined });
+    const older = running({ apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined });
     return withCluster(older, ({ configMaps }) => ({
       configMaps: { ...configMaps, 'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}'), digest: foreign('0') } },
     }));
@@ -52,7 +52,7 @@ describe('defaults of a running cluster are those that it was created with', () 
   });
   it('a cluster without a recorded version keeps the first defaults', () => expect(changes(first())).toEqual([]));
   it('a cluster whose first run died before it recorded them is recognised by its flags', () => {
-    const unrecorded = withCluster(living(), ({ configMaps }) => ({
+    const unrecorded = withCluster(running(), ({ configMaps }) => ({
       configMaps: Object.fromEntries(Object.entries(configMaps).filter(([name]) => name !== 'kube-system/kubewright')),
     }));
     expect(changes(unrecorded)).toEqual([]);
@@ -70,7 +70,7 @@ describe('what differs is refused, by its field', () => {
     ['spec.network.podCIDR', { networking: { podSubnet: '10.200.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'cluster.local' } }],
     ['spec.network.serviceCIDR', { networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.97.0.0/16', dnsDomain: 'cluster.local' } }],
     ['spec.network.dnsDomain', { networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'other.local' } }],
-  ])('%s', (field, configuration) => expect(changes(living(configuration))).toEqual([field]));
+  ])('%s', (field, configuration) => expect(changes(running(configuration))).toEqual([field]));
 
   it.each<readonly [field: string, entry: Partial<ClusterEntry>]>([
     ['spec.network.plugin', { plugin: 'none' }],
@@ -78,7 +78,7 @@ describe('what differs is refused, by its field', () => {
     ['node w-1', { nodes: plainEntry.nodes.map((node) => (node.name === 'w-1' ? { ...node, address: '10.0.0.99' } : node)) }],
     ['node cp-3', { nodes: plainEntry.nodes.map((node) => (node.name === 'cp-3' ? { ...node, role: 'worker' } : node)) }],
     ['node w-1', { nodes: plainEntry.nodes.map((node) => (node.name === 'w-1' ? { ...node, role: 'control-plane' } : node)) }],
-  ])('%s, changed in the file', (field, entry) => expect(new Set(changes(living(), entry))).toEqual(new Set([field])));
+  ])('%s, changed in the file', (field, entry) => expect(new Set(changes(running(), entry))).toEqual(new Set([field])));
 
   it.each<readonly [what: string, node: string, change: object]>([
     ['another name', 'w-1', { name: 'w-9' }],
@@ -86,7 +86,7 @@ describe('what differs is refused, by its field', () => {
     ['another role', 'w-1', { role: 'control-plane' }],
   ])('%s of %s is told once, and nothing of a node of another cluster', (_what, node, change) => {
     const nodes = plainEntry.nodes.map((each) => (each.name === node ? { ...each, ...change } : each));
-    expect(changes(living(), { nodes })).toEqual([`node ${node}`]);
+    expect(changes(running(), { nodes })).toEqual([`node ${node}`]);
   });
 
   it('but not settings that planners carry out', () => {
@@ -97,7 +97,7 @@ describe('what differs is refused, by its field', () => {
       kubeProxy: { portRange: '30000-30010' },
       metricsServer: false,
     };
-    const { changes: listed, unsupported } = planDeploy(inputFor(clusterOf({ ...plainEntry, ...settings, kubelet: { maxPods: 200 } }), living()));
+    const { changes: listed, unsupported } = planDeploy(inputFor(clusterOf({ ...plainEntry, ...settings, kubelet: { maxPods: 200 } }), running()));
     expect(unsupported).toEqual([]);
     expect(listed.flatMap((change) => (change.change === 'setting' ? [change.field] : []))).toEqual([
       'spec.controlPlane.certSANs',
@@ -112,7 +112,7 @@ describe('what differs is refused, by its field', () => {
   it('settings of one node that it joined with and that are changed in the file, or taken out of it', () => {
     const own = { controllerManager: { extraArgs: { 'bind-address': '10.0.0.12' } }, kubelet: { config: { maxPods: 200, resolvConf: '/etc/own' } } };
     const withOwn = (settings: object): Partial<ClusterEntry> => ({ nodes: plainEntry.nodes.map((node) => (node.name === 'cp-2' ? { ...node, ...settings } : node)) });
-    const given = livingSnapshot(clusterOf({ ...plainEntry, ...withOwn(own) }));
+    const given = runningSnapshot(clusterOf({ ...plainEntry, ...withOwn(own) }));
     const whys = (settings: object): readonly string[] =>
       planDeploy(inputFor(clusterOf({ ...plainEntry, ...withOwn(settings) }), given)).changes.flatMap((change) => (change.change === 'node-setting' ? [change.what] : []));
     expect(whys(own)).toEqual([]);
@@ -128,14 +128,14 @@ describe('what differs is refused, by its field', () => {
     const [first] = planDeploy(
       inputFor(
         cluster,
-        withCluster(living(), ({ nodes }) => ({ nodes: { ...nodes, old: nodeFact('old') } })),
+        withCluster(running(), ({ nodes }) => ({ nodes: { ...nodes, old: nodeFact('old') } })),
       ),
     ).unsupported;
     expect(first).toEqual({ where: 'node old', why: expect.stringContaining('unreachable'), option: '--dead old' });
   });
 
   it('all of them at once', () =>
-    expect(changes(living({ clusterName: 'other', kubernetesVersion: 'v1.37.2' }), { plugin: 'none' })).toEqual([
+    expect(changes(running({ clusterName: 'other', kubernetesVersion: 'v1.37.2' }), { plugin: 'none' })).toEqual([
       'spec.kubernetes.version',
       'metadata.name',
       'spec.network.plugin',
@@ -144,11 +144,11 @@ describe('what differs is refused, by its field', () => {
 
 describe('a new node is no change', () => {
   it.each(['control-plane', 'worker'] as const)('%s', (role) =>
-    expect(changes(living(), { nodes: [...plainEntry.nodes, { name: 'new', address: '10.0.0.77', role, labels: {}, taints: [] }] })).not.toContain('node new'),
+    expect(changes(running(), { nodes: [...plainEntry.nodes, { name: 'new', address: '10.0.0.77', role, labels: {}, taints: [] }] })).not.toContain('node new'),
   );
 });
 
 it('a cluster whose kubeadm configuration is gone is refused: nobody can tell what it was made with', () => {
-  const without = withCluster(living(), ({ configMaps }) => ({ configMaps: Object.fromEntries(Object.entries(configMaps).filter(([name]) => name !== KUBEADM_CONFIG)) }));
+  const without = withCluster(running(), ({ configMaps }) => ({ configMaps: Object.fromEntries(Object.entries(configMaps).filter(([name]) => name !== KUBEADM_CONFIG)) }));
   expect(changes(without)).toEqual([KUBEADM_CONFIG]);
 });

@@ -5,7 +5,7 @@ import type { View } from '../../facts/snapshot.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { authorityOf, whyNotOurs } from '../reset/why-not-ours.ts';
 import type { OwnAuthority } from '../reset/why-not-ours.ts';
@@ -27,11 +27,11 @@ const subjectKey: FactKey<View, string> = {
  * Returns why a machine is not this node, or why kubewright may not undo anything there. Undefined if neither is the case. A node reports its address itself, so the machine there
  * must prove that it is this node.
  */
-export function whyNotNode(board: DraftBoard, { node, lane }: { readonly node: string; readonly lane: LaneId }, { wide, authority }: OwnCluster): string | undefined {
-  const reading = board.reading(lane);
+export function whyNotNode(board: DraftBoard, { node, hostId }: { readonly node: string; readonly hostId: HostId }, { wide, authority }: OwnCluster): string | undefined {
+  const reading = board.reading(hostId);
   // An earlier run cleaned the machine: only the Node object is left.
   if (hostTraces(reading) === 'none') return undefined;
-  const subject = board.read(lane, subjectKey) ?? '';
+  const subject = board.read(hostId, subjectKey) ?? '';
   if (!subject.split(/[\s,=]+/).includes(`system:node:${node}`))
     return `the machine at its address is another node: the certificate of its kubelet has the subject ${subject === '' ? 'unknown' : subject}`;
   const own = authorityOf(reading);

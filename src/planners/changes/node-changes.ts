@@ -1,9 +1,9 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import { hostTraces, isStrange, joinState } from '../../facts/join-state.ts';
-import { whyStrange } from '../../facts/unrecognised-node.ts';
+import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
+import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import type { Cluster, ClusterNode, Role } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Rejoins } from './change.ts';
@@ -44,16 +44,16 @@ export function nodeChanges({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard
 /** Before the cluster exists, no node can have changed, but a machine may belong to another cluster. */
 export function nodesOfBeginning({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard): readonly NodeChange[] {
   return nodes.map(({ name, role }) => {
-    const reading = board.reading(laneId(name));
-    return isStrange(reading) ? { change: 'strange', node: name, why: whyStrange(name, role, reading), isMember: false } : { change: 'joins', node: name, role };
+    const reading = board.reading(toHostId(name));
+    return isUnrecognised(reading) ? { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false } : { change: 'joins', node: name, role };
   });
 }
 
 /** Handles nodes without a Node object: the node joins, or only its kubelet must register again. */
 function changeOfOther({ name, role }: ClusterNode, board: DraftBoard): NodeChange {
-  const reading = board.reading(laneId(name));
+  const reading = board.reading(toHostId(name));
   const state = joinState(name, role, reading);
-  if (state === 'foreign') return { change: 'strange', node: name, why: whyStrange(name, role, reading), isMember: false };
+  if (state === 'foreign') return { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false };
   return { change: state === 'joined' ? 'stays' : 'joins', node: name, role };
 }
 
@@ -75,11 +75,11 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   const otherRole = `it is a ${role.replace('-', ' ')} in the file, and a ${roleOf(member).replace('-', ' ')} in the cluster`;
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
-  const reading = board.reading(laneId(name));
+  const reading = board.reading(toHostId(name));
   if (joinState(name, role, reading) !== 'foreign') return { change: 'stays', node: name, role };
   if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined') return rejoins(otherRole);
   if (member.wasLeaving) return rejoins('an earlier run started to remove it from the cluster');
   return hostTraces(reading) === 'none'
     ? { ...rejoins('its machine has no node'), isBare: true }
-    : { change: 'strange', node: name, why: whyStrange(name, role, reading), isMember: true };
+    : { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: true };
 }

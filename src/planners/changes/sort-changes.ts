@@ -1,7 +1,7 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
-import type { LaneId } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { authorityOf } from '../reset/why-not-ours.ts';
 import { rejectionOf } from './change.ts';
@@ -64,10 +64,10 @@ function turnOf({ consent, role }: Removal, newRole: string | undefined): number
 }
 
 /** Machines of the file whose nodes leave and join again. kubewright also observes what it must undo there. */
-export function lanesToUndo(cluster: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly LaneId[] {
+export function hostsToUndo(cluster: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly HostId[] {
   if (snapshot.cluster.state !== 'known') return [];
   return nodeChanges(cluster, new DraftBoard(snapshot)).flatMap((change) => {
-    if (change.change === 'strange') return [laneId(change.node)];
-    return change.change === 'rejoins' ? [laneId(change.to)] : [];
+    if (change.change === 'strange') return [toHostId(change.node)];
+    return change.change === 'rejoins' ? [toHostId(change.to)] : [];
   });
 }

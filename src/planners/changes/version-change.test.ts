@@ -4,11 +4,11 @@ import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot } from '../testing/running.ts';
+import { runningSnapshot } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 import type { VersionChange } from './change.ts';
 
-const made = livingSnapshot(clusterOf(plainEntry));
+const made = runningSnapshot(clusterOf(plainEntry));
 
 const running = (version: string, kubelets?: Readonly<Record<string, string>>): Snapshot => withVersion(made, version, kubelets);
 

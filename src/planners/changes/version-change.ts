@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween, minorsOnTheWay } from '../../model/kubernetes-version.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, VersionChange } from './change.ts';
 
@@ -52,7 +52,7 @@ export function versionChange({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, 
 function aheadOf(to: string, board: DraftBoard, nodes: Cluster['nodes']): readonly VersionChange[] {
   const servers = nodes
     .filter(({ role }) => role === 'control-plane')
-    .map(({ name }) => ({ of: name, version: `v${imageVersion(board.read(laneId(name), podImageKey('kube-apiserver')) ?? '')}` }));
+    .map(({ name }) => ({ of: name, version: `v${imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? '')}` }));
   const newer = servers.filter(({ version }) => isRelease(version) && compareVersions(version, to) > 0);
   const [first] = newer;
   if (first === undefined) return [];

@@ -6,7 +6,7 @@ import { known } from '../../plan/fact.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor, requestsFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, withHost } from '../testing/running.ts';
+import { runningSnapshot, withHost } from '../testing/running.ts';
 
 const cluster = clusterOf(plainEntry);
 
@@ -23,21 +23,21 @@ function asObserved(snapshot: Snapshot): Snapshot {
     sysctls: only(facts.sysctls, asked.sysctls),
     packages: only(facts.packages, asked.packages),
   });
-  return { ...snapshot, hosts: Object.fromEntries(Object.entries(snapshot.hosts).map(([lane, fact]) => [lane, fact.state === 'known' ? known(seen(fact.value)) : fact])) };
+  return { ...snapshot, hosts: Object.fromEntries(Object.entries(snapshot.hosts).map(([hostId, fact]) => [hostId, fact.state === 'known' ? known(seen(fact.value)) : fact])) };
 }
 
-it('everything that a plan for a living cluster reads was asked for', () => {
-  const { plan, refused, unsupported, obscured } = planDeploy(inputFor(cluster, asObserved(livingSnapshot(cluster))));
-  expect({ steps: plan.steps.map(({ id }) => id), refused, unsupported, obscured }).toEqual({ steps: [], refused: [], unsupported: [], obscured: undefined });
+it('everything that a plan for a running cluster reads was asked for', () => {
+  const { plan, refused, unsupported, unobserved } = planDeploy(inputFor(cluster, asObserved(runningSnapshot(cluster))));
+  expect({ steps: plan.steps.map(({ id }) => id), refused, unsupported, unobserved }).toEqual({ steps: [], refused: [], unsupported: [], unobserved: undefined });
 });
 
 it('everything is asked for by which units are seen to run with other files', () => {
-  const living = cluster.nodes.reduce(
+  const running = cluster.nodes.reduce(
     (snapshot, { name }) =>
       withHost(snapshot, name, ({ units }) => ({ units: Object.fromEntries(Object.entries(units).map(([unit, fact]) => [unit, { ...fact, startedWith: 'other files' }])) })),
-    livingSnapshot(cluster),
+    runningSnapshot(cluster),
   );
-  const { plan, refused } = planDeploy(inputFor(cluster, asObserved(living)));
+  const { plan, refused } = planDeploy(inputFor(cluster, asObserved(running)));
   expect(refused).toEqual([]);
   expect(plan.steps.map(({ id }) => id)).toEqual(expect.arrayContaining(cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/proxy`, `${name}/kubelet`])));
 });

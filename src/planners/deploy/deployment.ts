@@ -6,7 +6,7 @@ import type { FormerServer } from '../removal/forget-connections.ts';
 import { formerServers } from '../removal/forget-connections.ts';
 import type { Rejoin } from '../removal/moving-control-planes.ts';
 import type { QuorumNotes } from '../removal/remove-node.ts';
-import type { Scene } from './planning.ts';
+import type { Planning } from './planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
 
 /** Nodes that leave, grouped by the way they leave. */
@@ -21,7 +21,7 @@ interface Departures {
 
 /** Everything that is decided before the first phase. */
 export interface Deployment {
-  readonly scene: Scene;
+  readonly planning: Planning;
   readonly cluster: Cluster;
   /** All nodes of the file. */
   readonly contexts: readonly NodeContext[];

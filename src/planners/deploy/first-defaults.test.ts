@@ -17,7 +17,7 @@ import { DraftBoard } from '../board/draft-board.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
 import { sha256 } from '../../util/sha256.ts';
 
 const cluster = clusterOf(plainEntry);
@@ -51,7 +51,7 @@ const asBefore = (path: string, file: FileFact): FileFact => ('mode' in file && 
 
 /** A cluster of a kubewright version that had only the first defaults. */
 function olderCluster(): Snapshot {
-  const made = withCluster(livingSnapshot(cluster), ({ configMaps, workloads }) => {
+  const made = withCluster(runningSnapshot(cluster), ({ configMaps, workloads }) => {
     const held = parse(configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '') as object;
     const flags = { apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined };
     const { release } = inputFor(cluster, bareMachines(cluster));
@@ -114,7 +114,7 @@ it.each([
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":9}', 4],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
-  const recorded = withCluster(livingSnapshot(cluster), ({ configMaps }) => ({
+  const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
     configMaps: { ...configMaps, 'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) } },
   }));
   expect(defaultsOfCluster(new DraftBoard(recorded))).toEqual(featuresOfVersion(defaults));
@@ -135,5 +135,5 @@ it('gives the newest defaults to each control plane of a new cluster, whenever i
     'cp-3/join: mode /var/lib/kubelet/config.yaml',
     'cp-3/join: mode /var/lib/etcd',
   ]);
-  expect(of(neverJoined(livingSnapshot(cluster), cluster, 'cp-3'), 'cp-3')).toEqual(first);
+  expect(of(neverJoined(runningSnapshot(cluster), cluster, 'cp-3'), 'cp-3')).toEqual(first);
 });

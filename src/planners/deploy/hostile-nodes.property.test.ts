@@ -10,19 +10,19 @@ import { MARK, hostileText } from '../../model/testing/hostile-values.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { encodeCluster } from '../../sim/encode-cluster.ts';
 import { askedBy, encodeHost } from '../../sim/encode-host.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor, requestsFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined } from '../testing/running.ts';
+import { runningSnapshot, neverJoined } from '../testing/running.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
 const NEW = 'w-2';
 const cluster = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, { name: NEW, address: '10.0.0.22', role: 'worker', labels: { disk: 'fast' }, taints: [] }] });
-const healthy = neverJoined(livingSnapshot(cluster), cluster, NEW);
+const healthy = neverJoined(runningSnapshot(cluster), cluster, NEW);
 const probes = mergeProbes(requestsFor(cluster));
 const asked = askedBy(hostScript(probes, ':'));
 
@@ -68,26 +68,26 @@ function read<T>(parse: () => Fact<T>): Fact<T> {
 
 /** The honest answers of a node about itself and about the cluster. */
 function answersOf(name: string): { readonly host: string; readonly cluster: string } {
-  const lane = laneId(name);
-  const host = hostOf(healthy, lane);
+  const hostId = toHostId(name);
+  const host = hostOf(healthy, hostId);
   if (host.state !== 'known' || healthy.cluster.state !== 'known') throw new Error('the healthy cluster is known');
   const { etcdMembers, ...value } = healthy.cluster.value;
   // Ids are known only after a run, so these are invented.
   const members = etcdMembers.state === 'known' ? known(etcdMembers.value.map((member, index) => ({ ...member, id: String(index + 1) }))) : etcdMembers;
-  return { host: encodeHost(host.value, asked), cluster: encodeCluster({ ...value, via: lane, etcdMembers: members }) };
+  return { host: encodeHost(host.value, asked), cluster: encodeCluster({ ...value, via: hostId, etcdMembers: members }) };
 }
 
 /** The result of an observation while this node lies about itself or the cluster. */
 function seenWith(liar: string, lies: { readonly host?: Lie; readonly cluster?: Lie }): Snapshot {
   const answers = answersOf(liar);
   const host = read(() => known(parseHost(tampered(answers.host, lies.host), probes)));
-  return { hosts: { ...healthy.hosts, [liar]: host }, cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), laneId(liar), watchedObjects())) };
+  return { hosts: { ...healthy.hosts, [liar]: host }, cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), toHostId(liar), watchedObjects())) };
 }
 
 /** Steps on other nodes, with the texts that they write. */
 function writtenForOthers(liar: string, snapshot: Snapshot): string {
   const { plan } = planDeploy(inputFor(cluster, snapshot));
-  const steps = plan.steps.filter(({ on }) => !('lane' in on) || on.lane !== liar);
+  const steps = plan.steps.filter(({ on }) => !('hostId' in on) || on.hostId !== liar);
   const shown = JSON.stringify(steps);
   return [shown, ...Object.entries(plan.texts).flatMap(([digest, text]) => (shown.includes(digest) ? [text] : []))].join('\n');
 }

@@ -9,7 +9,7 @@ import { hostOf } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import type { ClusterEntry, NodeEntry } from '../testing/any-cluster.ts';
@@ -40,7 +40,7 @@ const anySituation: Arbitrary<Situation> = anyClusterEntry().map((entry) => {
 });
 
 function withHost(snapshot: Snapshot, name: string, change: (facts: HostFacts) => Partial<HostFacts>): Snapshot {
-  const fact = hostOf(snapshot, laneId(name));
+  const fact = hostOf(snapshot, toHostId(name));
   if (fact.state !== 'known') throw new Error(`${name} is not known`);
   return { ...snapshot, hosts: { ...snapshot.hosts, [name]: known({ ...fact.value, ...change(fact.value) }) } };
 }
@@ -140,7 +140,7 @@ function leaking(change: (text: string, init: NodeEntry, host: HostFacts) => str
     const plan = planner(cluster, snapshot);
     const name = plan.steps.find(({ id }) => id.endsWith('/init'))?.id.replace('/init', '') ?? '';
     const node = cluster.nodes.find((candidate) => candidate.name === name);
-    const fact = hostOf(snapshot, laneId(name));
+    const fact = hostOf(snapshot, toHostId(name));
     if (node === undefined || fact.state !== 'known') return plan;
     const init: NodeEntry = { name, address: node.address.openFor(node.name), role: 'control-plane', labels: {}, taints: [] };
     return { ...plan, texts: Object.fromEntries(Object.entries(plan.texts).map(([digest, text]) => [digest, change(text, init, fact.value)])) };

@@ -11,8 +11,8 @@ const OF_JOINS: ReadonlySet<string> = new Set([CA_STEP, TOKEN_STEP, ADDRESSES_ST
  * machine was not looked at.
  */
 export function isOnlyJoins({ plan, refused }: Pick<DeployAnswer, 'plan' | 'refused'>, workers: ReadonlySet<string>): boolean {
-  const planned = plan.steps.flatMap(({ id, on }) => ('lane' in on ? [] : [id]));
-  const ids = [...planned, ...refused.flatMap(({ id, lane }) => (lane === undefined ? [id] : []))];
+  const planned = plan.steps.flatMap(({ id, on }) => ('hostId' in on ? [] : [id]));
+  const ids = [...planned, ...refused.flatMap(({ id, hostId }) => (hostId === undefined ? [id] : []))];
   // The other workers would change their firewalls too.
   if (plan.steps.some(({ id }) => id.endsWith('/firewall-close'))) return false;
   return ids.every((id) => OF_JOINS.has(id) || workers.has(id.split('/')[0] ?? ''));

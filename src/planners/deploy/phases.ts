@@ -47,5 +47,6 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(rejoin)
     .next(finishNodes)
     .next(remove)
-    .next(settle).next(closeFirewalls).reached;
+    .next(settle)
+    .next(closeFirewalls).reached;
 }

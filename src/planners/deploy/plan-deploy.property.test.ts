@@ -10,7 +10,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { checkPlan } from '../../plan/check-plan.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Slot, TextRef } from '../../plan/plan.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { cases } from '../testing/cases.ts';
@@ -44,10 +44,10 @@ const anyBeginning: Arbitrary<Beginning> = anyClusterEntry({ controlPlanes: 5, w
   const cluster = clusterOf(entry);
   const bare = bareMachines(cluster);
   return fc.array(anyPlatform, { minLength: cluster.nodes.length, maxLength: cluster.nodes.length }).map((platforms) => {
-    const hosts = Object.entries(bare.hosts).map(([lane, fact], index) => {
-      if (fact.state !== 'known') return [lane, fact] as const;
+    const hosts = Object.entries(bare.hosts).map(([hostId, fact], index) => {
+      if (fact.state !== 'known') return [hostId, fact] as const;
       const { platform, ...facts } = fact.value;
-      return [lane, known({ ...facts, platform: { ...platform, ...platforms[index] } })] as const;
+      return [hostId, known({ ...facts, platform: { ...platform, ...platforms[index] } })] as const;
     });
     return { entry, cluster, snapshot: { ...bare, hosts: Object.fromEntries(hosts) } };
   });
@@ -57,9 +57,9 @@ describe('a plan from machines on which nothing is installed', () => {
   it('is well-formed, and refuses nothing', () => {
     fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
-        const { plan, refused, unsupported, obscured } = planDeploy(inputFor(cluster, snapshot));
+        const { plan, refused, unsupported, unobserved } = planDeploy(inputFor(cluster, snapshot));
         expect(checkPlan(plan, references)).toEqual([]);
-        expect({ refused, unsupported, obscured }).toEqual({ refused: [], unsupported: [], obscured: undefined });
+        expect({ refused, unsupported, unobserved }).toEqual({ refused: [], unsupported: [], unobserved: undefined });
         expect(plan.steps.filter(({ id }) => id.endsWith('/init'))).toHaveLength(1);
         for (const { name } of cluster.nodes) expect(plan.steps.some(({ id }) => id === `${name}/join` || id === `${name}/init`)).toBe(true);
       }),
@@ -111,7 +111,7 @@ describe('on any facts', () => {
     fc.assert(
       fc.property(anySituation, ({ cluster, snapshot }) => {
         const missed: string[] = [];
-        const watched = Object.fromEntries(Object.entries(snapshot.hosts).map(([lane, fact]) => [lane, fact.state === 'known' ? known(watch(fact.value, missed)) : fact]));
+        const watched = Object.fromEntries(Object.entries(snapshot.hosts).map(([hostId, fact]) => [hostId, fact.state === 'known' ? known(watch(fact.value, missed)) : fact]));
         planDeploy(inputFor(cluster, { ...snapshot, hosts: watched }));
         expect(missed).toEqual([]);
       }),
@@ -162,11 +162,11 @@ describe('secrets', () => {
 });
 
 describe('machines that were observed as something', () => {
-  it('keep their lanes: every step runs on a node of the file or on any control plane', () => {
+  it('keep their hosts: every step runs on a node of the file or on any control plane', () => {
     fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
-        const lanes = new Set(cluster.nodes.map(({ name }) => laneId(name)));
-        for (const { on } of planDeploy(inputFor(cluster, snapshot)).plan.steps) expect('lane' in on ? lanes.has(on.lane) : on.anyOf === 'control-planes').toBe(true);
+        const hostIds = new Set(cluster.nodes.map(({ name }) => toHostId(name)));
+        for (const { on } of planDeploy(inputFor(cluster, snapshot)).plan.steps) expect('hostId' in on ? hostIds.has(on.hostId) : on.anyOf === 'control-planes').toBe(true);
       }),
       RUNS,
     );

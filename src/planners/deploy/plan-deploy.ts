@@ -12,7 +12,7 @@ import { ALL_FEATURES, NO_FEATURES, withAsked } from '../../model/features.ts';
 import type { Features } from '../../model/features.ts';
 import { partsOf } from '../../parts/parts-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { ArtifactRefs } from '../machine/artifact-refs.ts';
 import type { Change, Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
@@ -33,7 +33,7 @@ import { beginBoard } from '../restore/plan-set-aside.ts';
 import { restoreProbe } from '../restore/unfinished-restore.ts';
 import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 import { needsEtcdBridge } from '../upgrade/needs-etcd-bridge.ts';
-import type { IsContent, Scene } from './planning.ts';
+import type { IsContent, Planning } from './planning.ts';
 import { traitProbes } from './planning.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
@@ -77,7 +77,7 @@ export interface DeployAnswer {
   /** Risks that the user should know before the run. */
   readonly risks: readonly string[];
   /** Set if the cluster could not be observed but may exist. Nothing may run then. */
-  readonly obscured: string | undefined;
+  readonly unobserved: string | undefined;
 }
 
 /** Plans everything that is missing between the machines and the cluster of the file. Pure. */
@@ -100,8 +100,8 @@ const startProbes: readonly ProbeRequest[] = [
 /** The probes that the planner needs on every host. It finds them by planning for machines without any software, because no goal is met there. */
 export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'>): readonly ProbeRequest[] {
   const nodes = twoOfEachSort(cluster.nodes);
-  const lanes = nodes.map(({ name }) => laneId(name));
-  const { board } = draftDeploy({ ...input, cluster: { ...cluster, nodes }, snapshot: bareSnapshot(lanes, startProbes) });
+  const hostIds = nodes.map(({ name }) => toHostId(name));
+  const { board } = draftDeploy({ ...input, cluster: { ...cluster, nodes }, snapshot: bareSnapshot(hostIds, startProbes) });
   return [...board.probes(), ...startProbes];
 }
 
@@ -126,17 +126,17 @@ function draftDeploy(input: DeployInput): Drafted {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard(input, contexts);
   const start = decideStart(board, contexts, { ...input, snapshot });
-  const isRunning = 'living' in start;
+  const isRunning = 'running' in start;
   // All this comes before the first draft, because drafts change the predicted facts.
-  const changes = 'obscured' in start ? [] : listChanges(cluster, board, { isRunning });
+  const changes = 'unobserved' in start ? [] : listChanges(cluster, board, { isRunning });
   const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted: isRunning ? snapshot.cluster : undefined, dead, reinstalled });
-  const scene = sceneOf(input, board, start, { ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined, leftOut: leftOutNodes(leftOut, changes) });
+  const planning = planningOf(input, board, start, { ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined, leftOut: leftOutNodes(leftOut, changes) });
   const notes: QuorumNotes = { refused: [], risks: [...departureWarnings(board, removals, cluster.nodes)] };
-  const members = isRunning ? expectedMembers(scene, contexts) : [];
+  const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
   const concerned = contexts.filter(({ node }) => !aside.has(node.name));
   const { unstarted } = planPhases({
-    scene,
+    planning,
     cluster,
     contexts,
     concerned,
@@ -149,16 +149,16 @@ function draftDeploy(input: DeployInput): Drafted {
     notes,
   });
   checkQuorum(board.steps(), members, notes);
-  const obscured = 'obscured' in start ? start.obscured : undefined;
-  return { board, changes, removals, unstarted, unsupported: [...unsupported, ...notes.refused], risks: notes.risks, obscured };
+  const unobserved = 'unobserved' in start ? start.unobserved : undefined;
+  return { board, changes, removals, unstarted, unsupported: [...unsupported, ...notes.refused], risks: notes.risks, unobserved };
 }
 
-function leftOutNodes(waiting: readonly LeftOut[], changes: readonly Change[]): Scene['leftOut'] {
+function leftOutNodes(waiting: readonly LeftOut[], changes: readonly Change[]): Planning['leftOut'] {
   const damaged = changes.flatMap((change) => (change.change === 'strange' && change.isMember ? [[change.node, change.why] as const] : []));
   return new Map([...waiting.map(({ node, leftOut }) => [node, leftOut] as const), ...damaged]);
 }
 
-function sceneOf(input: DeployInput, board: DraftBoard, start: Start, found: Pick<Scene, 'ca' | 'leftOut'>): Scene {
+function planningOf(input: DeployInput, board: DraftBoard, start: Start, found: Pick<Planning, 'ca' | 'leftOut'>): Planning {
   const { cluster, artifacts, release, isContent = () => false } = input;
   const { wide } = cluster;
   const restoration = 'init' in start ? input.restoration : undefined;
@@ -168,7 +168,7 @@ function sceneOf(input: DeployInput, board: DraftBoard, start: Start, found: Pic
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */
 function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<ClusterWide, 'defaults'>): Features {
-  if ('living' in start) return withAsked(defaultsOfCluster(board), defaults);
+  if ('running' in start) return withAsked(defaultsOfCluster(board), defaults);
   return 'init' in start ? ALL_FEATURES : NO_FEATURES;
 }
 

@@ -11,8 +11,8 @@ import type { Features } from '../../model/features.ts';
 import type { Reported } from '../../model/reported.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { Parts } from '../../parts/parts-of.ts';
-import type { LaneId, Slot } from '../../plan/plan.ts';
-import { laneId, slotId } from '../../plan/plan.ts';
+import type { HostId, Slot } from '../../plan/plan.ts';
+import { toHostId, slotId } from '../../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../../facts/decisions/conntrack.ts';
 import type { ArtifactRefs } from '../machine/artifact-refs.ts';
 import type { ServingNode } from '../board/disruption-guard.ts';
@@ -21,7 +21,7 @@ import type { Restoration } from '../restore/restoration.ts';
 import { sysctlNames } from '../files/system.ts';
 
 /** Context that all planners of a deployment share. */
-export interface Scene {
+export interface Planning {
   readonly wide: ClusterWide;
   readonly board: DraftBoard;
   /** Read them with `artifactsOf`. */
@@ -42,28 +42,28 @@ export interface Scene {
 /** Whether a text with secrets has this sha256. Planners do not have the secrets, so their caller answers. */
 export type IsContent = (parts: readonly (string | Slot<'text'>)[], sha256: string) => boolean;
 
-export const laneOfNode = ({ node }: NodeContext): LaneId => laneId(node.name);
+export const hostIdOfNode = ({ node }: NodeContext): HostId => toHostId(node.name);
 
 export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 
 /** Properties of the node's host. Undefined if it was not observed. */
-export function traitsOf(scene: Scene, context: NodeContext): HostTraits | undefined {
-  return scene.board.read(laneOfNode(context), traitsKey(ASKED_SYSCTLS));
+export function traitsOf(planning: Planning, context: NodeContext): HostTraits | undefined {
+  return planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
 }
 
 /** The artifacts for the node's processor. A node that was not observed gets no steps, so those of any control plane describe its drafts. */
-export function artifactsOf({ artifacts, board }: Scene, context: NodeContext): ArtifactRefs {
+export function artifactsOf({ artifacts, board }: Planning, context: NodeContext): ArtifactRefs {
   const [first = new Map()] = artifacts.values();
   if (artifacts.size === 1) return first;
-  const own = architectureNamed(board.read(laneOfNode(context), architectureKey) ?? '');
+  const own = architectureNamed(board.read(hostIdOfNode(context), architectureKey) ?? '');
   return (own && artifacts.get(own)) ?? first;
 }
 
 /** Whether the node has joined, after the steps planned so far. */
-export function joinStateOf({ board }: Scene, context: NodeContext): JoinState {
-  return joinState(context.node.name, context.node.role, board.reading(laneOfNode(context)));
+export function joinStateOf({ board }: Planning, context: NodeContext): JoinState {
+  return joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
 }
 
 const ETCD_PEER_PORT = 2380;
@@ -87,8 +87,8 @@ export function servingNodes(controlPlanes: readonly NodeContext[]): readonly Se
 }
 
 /** The control planes that have joined, after the steps planned so far. */
-export function joinedControlPlanes(scene: Scene, contexts: readonly NodeContext[]): readonly NodeContext[] {
-  return contexts.filter((context) => isControlPlane(context) && joinStateOf(scene, context) === 'joined');
+export function joinedControlPlanes(planning: Planning, contexts: readonly NodeContext[]): readonly NodeContext[] {
+  return contexts.filter((context) => isControlPlane(context) && joinStateOf(planning, context) === 'joined');
 }
 
 /** Facts that traits need and no action asks for. */

@@ -5,14 +5,14 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { Reported } from '../../model/reported.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { laneOfNode } from './planning.ts';
+import { hostIdOfNode } from './planning.ts';
 
 /** Reads the CA from a control plane. It starts with the one that answered for the cluster, and then tries the others, so that one broken file blocks nothing. */
 export function readAuthority(board: DraftBoard, contexts: readonly NodeContext[], { cluster }: Snapshot): Reported<'certificates'> | undefined {
   if (cluster.state !== 'known') return undefined;
-  const lanes = new Set([cluster.value.via, ...contexts.filter(({ node }) => node.role === 'control-plane').map(laneOfNode)]);
-  for (const lane of lanes) {
-    const file = board.read(lane, fileKey(CLUSTER_CA));
+  const hostIds = new Set([cluster.value.via, ...contexts.filter(({ node }) => node.role === 'control-plane').map(hostIdOfNode)]);
+  for (const hostId of hostIds) {
+    const file = board.read(hostId, fileKey(CLUSTER_CA));
     const certificates = file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
     if (certificates !== undefined) return certificates;
   }

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { servingNodes } from '../deploy/planning.ts';
@@ -45,7 +45,12 @@ export function planDefragmentation({ cluster, desired, snapshot }: Defragmentat
   if (isFull) turns.addMeans({ id: 'cluster/compact-etcd', title: 'remove old revisions from etcd', on: { anyOf: CONTROL_PLANES }, actions: [means({ kind: 'etcd-compacted' })] });
   for (const { context } of [...own].sort((a, b) => Number(a.member.isLeader) - Number(b.member.isLeader) || a.member.name.localeCompare(b.member.name))) {
     const { name } = context.node;
-    turns.add({ id: `${name}/defragment-etcd`, title: 'defragment the database of etcd', on: { lane: laneId(name) }, actions: [goal({ kind: 'etcd-defragmented', node: name })] });
+    turns.add({
+      id: `${name}/defragment-etcd`,
+      title: 'defragment the database of etcd',
+      on: { hostId: toHostId(name) },
+      actions: [goal({ kind: 'etcd-defragmented', node: name })],
+    });
   }
   turns.add({ id: 'cluster/disarm-etcd', title: 'let etcd accept changes again', on: { anyOf: CONTROL_PLANES }, actions: [goal({ kind: 'etcd-alarm-absent' })] });
   const others = members.filter((member) => !own.some((each) => each.member === member));

@@ -1,7 +1,7 @@
 import type { SnapshotSchedule } from '../../model/cluster.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { LAST_SNAPSHOT, SNAPSHOT_DIR, SNAPSHOT_ETCD } from '../../shell/remote-paths.ts';
-import { SNAPSHOT_ORDER_SHELL, SNAPSHOT_SHELL, WITNESS_SHELL } from '../../shell/snapshot-shell.ts';
+import { SNAPSHOT_ORDER_SHELL, SNAPSHOT_SHELL, MEMBER_STATE_SHELL } from '../../shell/snapshot-shell.ts';
 import type { NodeFile } from './patches.ts';
 import { quietService } from './quiet-service.ts';
 
@@ -31,7 +31,7 @@ every=$1 keep=$2 node=\${3-}
 ${PIDS_SHELL}
 ${SNAPSHOT_SHELL}
 ${SNAPSHOT_ORDER_SHELL}
-${WITNESS_SHELL}
+${MEMBER_STATE_SHELL}
 
 take() {
   now=$(date -u +%Y-%m-%dT%H%M%SZ) seen=

@@ -6,7 +6,7 @@ import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withHost } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, withHost } from '../testing/running.ts';
 import { nodeBytes, sharedBytes } from '../testing/plan-bytes.ts';
 import { KUBELET_UNIT, kubeletInputs } from './kubelet.ts';
 
@@ -21,7 +21,7 @@ const cluster = clusterOf(PROXY);
 const plain = clusterOf('kubelet: {}');
 const filesOn = (name: string) => nodeBytes(planDeploy(inputFor(cluster, bareMachines(cluster))).plan, name).filter(({ path }) => path.endsWith('proxy.conf'));
 /** A running cluster, with the inputs with which its kubelets started. */
-function living(made: Cluster): Snapshot {
+function running(made: Cluster): Snapshot {
   return made.nodes.reduce(
     (snapshot, { name }) =>
       withHost(snapshot, name, ({ units, files }) => {
@@ -30,11 +30,11 @@ function living(made: Cluster): Snapshot {
         const startedWith = inputsRecord(inputs);
         return kubelet === undefined || startedWith === undefined ? {} : { units: { ...units, [KUBELET_UNIT]: { ...kubelet, startedWith } } };
       }),
-    livingSnapshot(made),
+    runningSnapshot(made),
   );
 }
 
-const stepsOf = (wanted: Cluster, made: Cluster) => planDeploy(inputFor(wanted, living(made))).plan.steps.map(({ id }) => id);
+const stepsOf = (wanted: Cluster, made: Cluster) => planDeploy(inputFor(wanted, running(made))).plan.steps.map(({ id }) => id);
 
 describe('the way out of the network', () => {
   it('is a drop-in of the runtime and of the kubelet, which names the cluster’s own and this machine alone', () => {
@@ -65,7 +65,7 @@ describe('the way out of the network', () => {
   });
 
   it('stays as it is on the others when a machine comes', () => {
-    const without = neverJoined(livingSnapshot(cluster), cluster, 'w-1');
+    const without = neverJoined(runningSnapshot(cluster), cluster, 'w-1');
     const prepared = planDeploy(inputFor(cluster, without)).plan.steps.filter(({ id }) => id.endsWith('/prepare'));
     expect(prepared.map(({ id }) => id)).toEqual(['w-1/prepare']);
   });

@@ -67,6 +67,6 @@ describe('/etc/hosts', () => {
     const { plan, refused } = planDeploy(inputFor(cluster, withFiles(bareMachines(cluster), 'w-1', { '/etc/hosts': file })));
     expect(refused.map(({ id }) => id)).toContain('w-1/prepare');
     expect(plan.steps.map(({ id }) => id)).toContain('cp-1/init');
-    expect(plan.steps.filter(({ on }) => 'lane' in on && on.lane === 'w-1').flatMap(({ actions }) => actions)).toEqual([]);
+    expect(plan.steps.filter(({ on }) => 'hostId' in on && on.hostId === 'w-1').flatMap(({ actions }) => actions)).toEqual([]);
   });
 });

@@ -30,7 +30,7 @@ function machinesOf(systems: Readonly<Record<string, WrittenName>>): Snapshot {
 const all = (system: WrittenName): Snapshot => machinesOf(Object.fromEntries(everyone.map((name) => [name, system])));
 
 function packagesOn({ steps }: DeployPlan, node: string): readonly PackagesAction[] {
-  return steps.flatMap(({ on, actions }) => ('lane' in on && on.lane === node ? actions.flatMap(({ action }) => (action.kind === 'packages' ? [action] : [])) : []));
+  return steps.flatMap(({ on, actions }) => ('hostId' in on && on.hostId === node ? actions.flatMap(({ action }) => (action.kind === 'packages' ? [action] : [])) : []));
 }
 
 const fileOn = (plan: DeployPlan, node: string, path: string): string => nodeBytes(plan, node).find((file) => file.path === path)?.text ?? 'not written';

@@ -6,9 +6,10 @@ import type { NodeContext, Role } from '../../model/cluster.ts';
 import type { Firewall, FirewallRule, Peer } from '../../model/firewall-rules.ts';
 import { firewalls, rulesFor, sortedRules } from '../../model/firewall-rules.ts';
 import { parseReported } from '../../model/reported.ts';
-import type { LaneId, Planned } from '../../plan/plan.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import { listsOf } from '../../parts/lists-of.ts';
+import type { HostId, Planned } from '../../plan/plan.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { POLICY_PATHS, policyFiles } from './machine-files.ts';
 
@@ -24,11 +25,11 @@ const registeredKey = clusterKey(
 );
 
 /** The rules of a role at this point of the plan. */
-export function wantedRules({ board, wide }: Scene, role: Role, { controlPlanes }: Pick<NodeContext, 'controlPlanes'>): readonly FirewallRule[] {
+export function wantedRules({ board, wide, parts }: Planning, role: Role, { controlPlanes }: Pick<NodeContext, 'controlPlanes'>): readonly FirewallRule[] {
   const settings = wide.machines?.firewall;
   if (settings === undefined) return [];
   const planes = controlPlanes.members.map(({ address }): Peer => ({ role: 'control-plane', address }));
-  return rulesFor(role, wide, settings, [...planes, ...(board.read(undefined, registeredKey) ?? [])]);
+  return rulesFor(role, { ...wide, ports: listsOf(parts).ports }, settings, [...planes, ...(board.read(undefined, registeredKey) ?? [])]);
 }
 
 /**
@@ -39,31 +40,31 @@ export function wantedRules({ board, wide }: Scene, role: Role, { controlPlanes 
 type Change = 'open' | 'close' | 'lend';
 
 /** Actions for the active firewalls of a machine. */
-export function ruleActions(scene: Scene, lane: LaneId, wanted: readonly FirewallRule[], change: Change): readonly Planned<Action>[] {
-  const { board } = scene;
+export function ruleActions(planning: Planning, hostId: HostId, wanted: readonly FirewallRule[], change: Change): readonly Planned<Action>[] {
+  const { board } = planning;
   return firewalls.flatMap((firewall) => {
-    const now = board.read(lane, firewallKey(firewall));
+    const now = board.read(hostId, firewallKey(firewall));
     if (now === undefined || (change !== 'open' && now.own.length === 0)) return [];
     const [present, needed] = [new Set([...now.own, ...now.others]), new Set(wanted)];
     const add = change === 'close' ? [] : wanted.filter((rule) => !present.has(rule));
     const remove = change === 'close' ? now.own.filter((rule) => !needed.has(rule)) : [];
     if (change === 'close' && remove.length === 0) return [];
     const stored = change === 'close' ? now.own.filter((rule) => needed.has(rule)) : sortedRules([...now.own, ...add]);
-    const files = change === 'lend' ? [] : storeActions(scene, lane, firewall, stored);
+    const files = change === 'lend' ? [] : storeActions(planning, hostId, firewall, stored);
     return [...files, ...(add.length + remove.length === 0 ? [] : [goal({ kind: 'firewall-rules', firewall, add, remove })])];
   });
 }
 
-function storeActions({ board }: Scene, lane: LaneId, firewall: Firewall, rules: readonly FirewallRule[]): readonly Planned<Action>[] {
+function storeActions({ board }: Planning, hostId: HostId, firewall: Firewall, rules: readonly FirewallRule[]): readonly Planned<Action>[] {
   if (firewall !== 'firewalld') return [];
   return policyFiles(rules).map(({ path, mode, text }) =>
-    goal(fileAction({ path, mode, owner: 'root:root', content: board.texts.contentOf(text) }, board.read(lane, fileKey(path)))),
+    goal(fileAction({ path, mode, owner: 'root:root', content: board.texts.contentOf(text) }, board.read(hostId, fileKey(path)))),
   );
 }
 
 /** Opens the firewalls of a machine that is not a member yet. */
-export function firewallActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  if (scene.wide.machines?.firewall === undefined) return [];
-  scene.board.look({ probe: 'machine' }, ...POLICY_PATHS.map((path) => ({ probe: 'file', path, text: true }) as const));
-  return ruleActions(scene, laneOfNode(context), wantedRules(scene, context.node.role, context), 'open');
+export function firewallActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (planning.wide.machines?.firewall === undefined) return [];
+  planning.board.look({ probe: 'machine' }, ...POLICY_PATHS.map((path) => ({ probe: 'file', path, text: true }) as const));
+  return ruleActions(planning, hostIdOfNode(context), wantedRules(planning, context.node.role, context), 'open');
 }

@@ -28,8 +28,8 @@ import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
 import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls, withLocalhost } from '../files/system.ts';
 import { registryActions } from './registry-actions.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { artifactsOf, joinStateOf, laneOfNode, traitsOf, joinedControlPlanes, servingNodes } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, joinedControlPlanes, servingNodes } from '../deploy/planning.ts';
 import { snapshotActions } from './snapshot-actions.ts';
 import { needsEtcdBridge } from '../upgrade/needs-etcd-bridge.ts';
 import { runsOtherKubelet } from '../upgrade/other-versions.ts';
@@ -51,43 +51,43 @@ export interface Preparation {
  * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster. If a changed runtime fails on one of them, it
  * restarts on no other.
  */
-export function planPrepares(scene: Scene, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
+export function planPrepares(planning: Planning, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
-  scene.board.look(...everyHostPackage.map((name) => ({ probe: 'package', name }) as const));
-  scene.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
-  const controlPlanes = joinedControlPlanes(scene, contexts);
-  const turns = new Turns(scene.board, { controlPlanes: servingNodes(controlPlanes) });
-  return byNode(contexts, (context) => planPrepare(scene, context, controlPlanes.includes(context) ? turns : new Turns(scene.board)));
+  planning.board.look(...everyHostPackage.map((name) => ({ probe: 'package', name }) as const));
+  planning.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
+  const controlPlanes = joinedControlPlanes(planning, contexts);
+  const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
+  return byNode(contexts, (context) => planPrepare(planning, context, controlPlanes.includes(context) ? turns : new Turns(planning.board)));
 }
 
 /** Drafts what a host needs before kubeadm: packages, kernel settings, runtime, programs, kubelet unit, endpoint name and images. */
-export function planPrepare(scene: Scene, context: NodeContext, turns: Turns): Preparation {
-  const { board } = scene;
+export function planPrepare(planning: Planning, context: NodeContext, turns: Turns): Preparation {
+  const { board } = planning;
   const { name } = context.node;
-  const lane = laneOfNode(context);
+  const hostId = hostIdOfNode(context);
   const [prepareId, imagesId] = [`${name}/prepare`, `${name}/images`];
-  const traits = traitsOf(scene, context);
+  const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
-  if (traits === undefined || family === undefined || isHostsFileUnseen(scene, context)) {
+  if (traits === undefined || family === undefined || isHostsFileUnseen(planning, context)) {
     const why = obstacleOf(traits, family);
-    return { machine: turns.refuse(prepareId, lane, why), images: board.refuse(imagesId, lane, why) };
+    return { machine: turns.refuse(prepareId, hostId, why), images: board.refuse(imagesId, hostId, why) };
   }
-  const actions = prepareActions(scene, context, { traits, family });
-  const later = sendsProgramsLast(scene, context) ? actions.filter(isOnlyForJoin) : [];
-  const leftOut = scene.leftOut.get(name);
+  const actions = prepareActions(planning, context, { traits, family });
+  const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
+  const leftOut = planning.leftOut.get(name);
   const machine =
     leftOut === undefined
-      ? turns.require({ id: prepareId, title: 'prepare the machine', on: { lane }, actions: actions.filter((action) => !later.includes(action)) })
-      : turns.refuse(prepareId, lane, leftOut);
-  const title = scene.wide.pull === undefined ? 'import images' : 'pull images';
-  const images = board.add({ id: imagesId, title, on: { lane }, needs: after(machine), actions: imageActions(scene, context) });
-  const programs = board.add({ id: `${name}/programs`, title: 'install the programs of Kubernetes', on: { lane }, needs: after(machine, images), actions: later });
+      ? turns.require({ id: prepareId, title: 'prepare the machine', on: { hostId }, actions: actions.filter((action) => !later.includes(action)) })
+      : turns.refuse(prepareId, hostId, leftOut);
+  const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
+  const images = board.add({ id: imagesId, title, on: { hostId }, needs: after(machine), actions: imageActions(planning, context) });
+  const programs = board.add({ id: `${name}/programs`, title: 'install the programs of Kubernetes', on: { hostId }, needs: after(machine, images), actions: later });
   return { machine, images, programs };
 }
 
 /** A machine that joins a running cluster gets most programs while it imports its images. In a new cluster, machines wait for `kubeadm init` anyway. */
-function sendsProgramsLast(scene: Scene, context: NodeContext): boolean {
-  return scene.ca !== undefined && scene.wide.pull === undefined && joinStateOf(scene, context) === 'absent';
+function sendsProgramsLast(planning: Planning, context: NodeContext): boolean {
+  return planning.ca !== undefined && planning.wide.pull === undefined && joinStateOf(planning, context) === 'absent';
 }
 
 const isOnlyForJoin = ({ action }: Planned<Action>): boolean => action.kind === 'program' && [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].includes(action.blob.artifact);
@@ -104,54 +104,54 @@ interface Machine {
   readonly family: DistributionFamily;
 }
 
-function prepareActions(scene: Scene, context: NodeContext, machine: Machine): readonly Planned<Action>[] {
+function prepareActions(planning: Planning, context: NodeContext, machine: Machine): readonly Planned<Action>[] {
   const { traits, family } = machine;
-  const file = (wanted: NodeFile): Planned<Action> => goal(fileOfNode(scene, context, wanted));
-  const isRuntimeKept = keepsRuntime(scene, context);
+  const file = (wanted: NodeFile): Planned<Action> => goal(fileOfNode(planning, context, wanted));
+  const isRuntimeKept = keepsRuntime(planning, context);
   return [
-    ...leftoverActions(scene, context),
-    packagesGoal(scene, context, machine),
-    ...kernelActions(scene, context, traits),
+    ...leftoverActions(planning, context),
+    packagesGoal(planning, context, machine),
+    ...kernelActions(planning, context, traits),
     // Members get their rules in a step before all joins.
-    ...(joinStateOf(scene, context) === 'joined' ? [] : firewallActions(scene, context)),
+    ...(joinStateOf(planning, context) === 'joined' ? [] : firewallActions(planning, context)),
     file(recorderFile),
     ...kernelFiles(traits).map(file),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
     ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
-    ...programActions(scene, context, isRuntimeKept),
-    ...(isRuntimeKept ? [] : runtimeSettings(scene, context, traits)),
-    proxyGoal(scene, context, CONTAINERD_UNIT),
-    ...registryActions(scene, context),
-    ...(isRuntimeKept ? [] : [runningRuntime(scene)]),
-    ...kubeletFiles(context, family, scene.defaults).map(file),
-    proxyGoal(scene, context, KUBELET_UNIT),
+    ...programActions(planning, context, isRuntimeKept),
+    ...(isRuntimeKept ? [] : runtimeSettings(planning, context, traits)),
+    proxyGoal(planning, context, CONTAINERD_UNIT),
+    ...registryActions(planning, context),
+    ...(isRuntimeKept ? [] : [runningRuntime(planning)]),
+    ...kubeletFiles(context, family, planning.defaults).map(file),
+    proxyGoal(planning, context, KUBELET_UNIT),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
     ...patchFiles(context, traits).map(file),
     ...unwantedPatches(context).map((path) => goal({ kind: 'absent', path, because: 'the cluster file has no flags for it on this node', secret: false })),
-    ...(context.node.role === 'control-plane' ? apiServerFiles(scene.wide, scene.defaults) : []).map(file),
+    ...(context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : []).map(file),
     // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
-    ...(joinStateOf(scene, context) === 'joined' ? [] : apiProxyFiles(apiProxyOf(context))).map(file),
-    ...hostsActions(scene, context),
-    ...approverActions(scene, context),
+    ...(joinStateOf(planning, context) === 'joined' ? [] : apiProxyFiles(apiProxyOf(context))).map(file),
+    ...hostsActions(planning, context),
+    ...approverActions(planning, context),
     ...shutdownFiles.map(file),
     goal({ kind: 'unit', unit: SHUTDOWN_UNIT, want: 'running', inputs: SHUTDOWN_INPUTS, onChange: 'restart' }),
-    ...snapshotActions(scene, context),
+    ...snapshotActions(planning, context),
   ];
 }
 
 /** Installs the approver on control planes, if kubelets request their serving certificates from the cluster. */
-function approverActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  if (!scene.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
+function approverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (!planning.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
   return [
-    ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(scene, context, wanted))),
+    ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(planning, context, wanted))),
     goal({ kind: 'unit', unit: KUBELET_APPROVER_UNIT, want: 'running', inputs: KUBELET_APPROVER_INPUTS, onChange: 'restart' }),
   ];
 }
 
 /** Removes leftovers only from machines that are not members yet. On members, these files belong to the cluster. */
-function leftoverActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  if (joinStateOf(scene, context) !== 'absent') return [];
-  const found = scene.board.read(laneOfNode(context), leftoversKey);
+function leftoverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (joinStateOf(planning, context) !== 'absent') return [];
+  const found = planning.board.read(hostIdOfNode(context), leftoversKey);
   return [
     ...(found === undefined || found.links.length + found.directories.length === 0 ? [] : [goal({ kind: 'leftovers-cleared', ...found })]),
     ...KUBELET_STATE_FILES.map((path) => goal({ kind: 'absent', path, because: 'it belongs to pods of an earlier cluster', secret: false })),
@@ -159,96 +159,96 @@ function leftoverActions(scene: Scene, context: NodeContext): readonly Planned<A
 }
 
 /** Uses the archive if there is one for the machine's release, and otherwise the mirror that the machine has configured. */
-function packagesGoal(scene: Scene, context: NodeContext, { traits: { platform }, family }: Machine): Planned<Action> {
+function packagesGoal(planning: Planning, context: NodeContext, { traits: { platform }, family }: Machine): Planned<Action> {
   const isArchived = platform.osId === hostPackagesOf.osId && platform.osVersion === hostPackagesOf.osVersion;
-  const archive = isArchived ? artifactsOf(scene, context).get('host-packages') : undefined;
+  const archive = isArchived ? artifactsOf(planning, context).get('host-packages') : undefined;
   const keepOff = [{ package: 'haproxy', unit: 'haproxy.service' }];
   return goal({ kind: 'packages', manager: family.packageManager, names: family.hostPackages, keepOff, ...(archive && { from: blobOf(archive) }) });
 }
 
-function proxyGoal(scene: Scene, context: NodeContext, unit: string): Planned<Action> {
+function proxyGoal(planning: Planning, context: NodeContext, unit: string): Planned<Action> {
   const wanted = proxyFile(unit, context);
-  return goal(wanted === undefined ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false } : fileOfNode(scene, context, wanted));
+  return goal(wanted === undefined ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false } : fileOfNode(planning, context, wanted));
 }
 
 /** The file is edited, not replaced. If its text was not observed (it is too long, or not text), the machine is not prepared. */
-function isHostsFileUnseen(scene: Scene, context: NodeContext): boolean {
-  const now = scene.board.read(laneOfNode(context), fileKey(HOSTS_FILE));
+function isHostsFileUnseen(planning: Planning, context: NodeContext): boolean {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
   return now === undefined || (now.type !== 'absent' && (now.type !== 'file' || now.text === undefined));
 }
 
-function hostsActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  const now = scene.board.read(laneOfNode(context), fileKey(HOSTS_FILE));
+function hostsActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
   const text = now?.type === 'file' ? (now.text ?? '') : '';
   return [
-    goal(fileOfNode(scene, context, { path: HOSTS_FILE, mode: now?.type === 'file' ? now.mode : '644', text: hostsText(withLocalhost(text), context.wide.endpoint) })),
-    ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(scene, context, path)),
+    goal(fileOfNode(planning, context, { path: HOSTS_FILE, mode: now?.type === 'file' ? now.mode : '644', text: hostsText(withLocalhost(text), context.wide.endpoint) })),
+    ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(planning, context, path)),
   ];
 }
 
 /** Adds the endpoint's line to the template from which cloud-init may write `/etc/hosts` at the next boot. */
-function templateActions(scene: Scene, context: NodeContext, path: string): readonly Planned<Action>[] {
-  const now = scene.board.read(laneOfNode(context), fileKey(path));
+function templateActions(planning: Planning, context: NodeContext, path: string): readonly Planned<Action>[] {
+  const now = planning.board.read(hostIdOfNode(context), fileKey(path));
   if (now?.type !== 'file' || now.text === undefined) return [];
-  return [goal(fileOfNode(scene, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) }))];
+  return [goal(fileOfNode(planning, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) }))];
 }
 
 /** An upgrade changes these after the control planes, in the turn of each node. */
 const KUBELET_PROGRAMS: readonly string[] = ['kubelet', 'kubectl'];
 
-function programsFor({ parts }: Scene, role: Role): readonly string[] {
+function programsFor({ parts }: Planning, role: Role): readonly string[] {
   return [...programsOf(parts.runtime), ...KUBERNETES_PROGRAMS, ...(role === 'control-plane' ? programsOf(parts.etcd) : [])];
 }
 
-function programActions(scene: Scene, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
-  const programs = programsFor(scene, context.node.role);
-  const now = runsOtherKubelet(scene, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
-  if (isRuntimeKept) return now.filter((name) => !programsOf(scene.parts.runtime).includes(name)).map(installer(scene, context, '/usr/local/bin'));
-  return [...now.map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
+function programActions(planning: Planning, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
+  const programs = programsFor(planning, context.node.role);
+  const now = runsOtherKubelet(planning, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
+  if (isRuntimeKept) return now.filter((name) => !programsOf(planning.parts.runtime).includes(name)).map(installer(planning, context, '/usr/local/bin'));
+  return [...now.map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
 }
 
 /**
  * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise stop all workers at once. The new images come before that
  * turn, so a runtime that is damaged or needs another proxy cannot wait.
  */
-function keepsRuntime(scene: Scene, context: NodeContext): boolean {
-  if (!runsOtherKubelet(scene, context) || joinStateOf(scene, context) !== 'joined') return false;
-  const { board } = scene;
-  const lane = laneOfNode(context);
+function keepsRuntime(planning: Planning, context: NodeContext): boolean {
+  if (!runsOtherKubelet(planning, context) || joinStateOf(planning, context) !== 'joined') return false;
+  const { board } = planning;
+  const hostId = hostIdOfNode(context);
   const isInstalled = ({ action }: Planned<Action>): boolean => {
-    const now = action.kind === 'program' ? board.read(lane, fileKey(action.path)) : undefined;
+    const now = action.kind === 'program' ? board.read(hostId, fileKey(action.path)) : undefined;
     return now?.type === 'file' || (now?.type === 'link' && (now.targetSizeBytes ?? 0) > 0);
   };
-  const hasProxy = kindOf(proxyGoal(scene, context, CONTAINERD_UNIT).action).progress(board.reading(lane)) === 'done';
-  return hasProxy && board.read(lane, unitKey(CONTAINERD_UNIT))?.active === 'active' && runtimePrograms(scene, context).every(isInstalled);
+  const hasProxy = kindOf(proxyGoal(planning, context, CONTAINERD_UNIT).action).progress(board.reading(hostId)) === 'done';
+  return hasProxy && board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' && runtimePrograms(planning, context).every(isInstalled);
 }
 
 /** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
-export function runtimeActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  const traits = traitsOf(scene, context);
-  return traits === undefined ? [] : [...runtimePrograms(scene, context), ...runtimeSettings(scene, context, traits), runningRuntime(scene)];
+export function runtimeActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const traits = traitsOf(planning, context);
+  return traits === undefined ? [] : [...runtimePrograms(planning, context), ...runtimeSettings(planning, context, traits), runningRuntime(planning)];
 }
 
-function runtimePrograms(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  return [...programsOf(scene.parts.runtime).map(installer(scene, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(scene, context, '/opt/cni/bin'))];
+function runtimePrograms(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  return [...programsOf(planning.parts.runtime).map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
 }
 
-function runtimeSettings(scene: Scene, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
-  return runtimeFiles(scene.release.images.pause, scene.wide, traits, scene.defaults).map((wanted) => goal(fileOfNode(scene, context, wanted)));
+function runtimeSettings(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+  return runtimeFiles(planning.release.images.pause, planning.wide, traits, planning.defaults).map((wanted) => goal(fileOfNode(planning, context, wanted)));
 }
 
-function runningRuntime(scene: Scene): Planned<Action> {
-  return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs: containerdInputs(scene.wide), onChange: 'restart' });
+function runningRuntime(planning: Planning): Planned<Action> {
+  return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs: containerdInputs(planning.wide), onChange: 'restart' });
 }
 
 /** The kubelet, and the kubectl of the same version. */
-export function kubeletPrograms(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  return KUBELET_PROGRAMS.map(installer(scene, context, '/usr/local/bin'));
+export function kubeletPrograms(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  return KUBELET_PROGRAMS.map(installer(planning, context, '/usr/local/bin'));
 }
 
-function installer(scene: Scene, context: NodeContext, directory: string): (name: string) => Planned<Action> {
-  const artifacts = artifactsOf(scene, context);
-  const refs = [...programsFor(scene, 'control-plane'), ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
+function installer(planning: Planning, context: NodeContext, directory: string): (name: string) => Planned<Action> {
+  const artifacts = artifactsOf(planning, context);
+  const refs = [...programsFor(planning, 'control-plane'), ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
   return (name) => {
     const ref = artifactRef(artifacts, name);
     const fetch = context.wide.pull && fetchOf(ref, refs, context);
@@ -256,8 +256,8 @@ function installer(scene: Scene, context: NodeContext, directory: string): (name
   };
 }
 
-function imageActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  const { wide, parts, board, release } = scene;
+function imageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const { wide, parts, board, release } = planning;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),
     'images-node',
@@ -265,7 +265,7 @@ function imageActions(scene: Scene, context: NodeContext): readonly Planned<Acti
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
   ];
   return archives.map((archive) => {
-    const ref = artifactRef(artifactsOf(scene, context), archive);
+    const ref = artifactRef(artifactsOf(planning, context), archive);
     return goal({ kind: 'images', archive, blob: blobOf(ref), images: ref.images, ...(wide.pull !== undefined && { isPulled: true as const }) });
   });
 }

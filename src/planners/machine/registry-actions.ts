@@ -4,8 +4,8 @@ import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { REGISTRY_LIST, hostsToml, namesInList, registryList, registryPath } from '../files/registries.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import { secretFile } from './secret-file.ts';
 import { goal, means } from '../board/step-types.ts';
 
@@ -13,17 +13,17 @@ import { goal, means } from '../board/step-types.ts';
  * Configures how the node's runtime reaches registries. Old files are removed first, then the list is written, then the new files. So a run that dies leaves no file that the list
  * does not have. Each file may contain a login. Therefore only root can read them, and no plan shows their old content.
  */
-export function registryActions(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  const { registries } = scene.wide;
-  const lane = laneOfNode(context);
+export function registryActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const { registries } = planning.wide;
+  const hostId = hostIdOfNode(context);
   const names = registries.map(({ name }): string => name);
-  const list = scene.board.read(lane, fileKey(REGISTRY_LIST));
+  const list = planning.board.read(hostId, fileKey(REGISTRY_LIST));
   if (names.length === 0 && list?.type !== 'file') return [];
   const written = list?.type === 'file' ? namesInList(list.text ?? '') : [];
   const stale = written.filter((name) => !names.includes(name));
   return [
     ...stale.map((name) => means({ kind: 'absent', path: registryPath(name), because: 'the cluster file no longer has the registry', secret: true })),
-    goal(fileAction({ path: REGISTRY_LIST, mode: '644', owner: 'root:root', content: scene.board.texts.contentOf(registryList(names)) }, list)),
-    ...registries.map((registry) => goal(secretFile(scene, lane, registryPath(registry.name), hostsToml(registry, scene.wide)))),
+    goal(fileAction({ path: REGISTRY_LIST, mode: '644', owner: 'root:root', content: planning.board.texts.contentOf(registryList(names)) }, list)),
+    ...registries.map((registry) => goal(secretFile(planning, hostId, registryPath(registry.name), hostsToml(registry, planning.wide)))),
   ];
 }

@@ -5,7 +5,7 @@ import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { DeployStep } from '../board/step-types.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, someFile, withFiles } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, someFile, withFiles } from '../testing/running.ts';
 
 const CONFIG = '/etc/containerd/config.toml';
 
@@ -38,12 +38,12 @@ const anyDrift = fc.constantFrom(...clusters.keys()).chain((size) => {
 const needsOf = ({ needs }: DeployStep): readonly string[] => needs.map(({ step }) => step);
 const isOfControlPlane = ({ id }: DeployStep): boolean => id.startsWith('cp-');
 
-function prepareSteps(cluster: Cluster, drifted: readonly string[], living = livingSnapshot(cluster)): readonly DeployStep[] {
-  const snapshot = drifted.reduce((before, name) => withFiles(before, name, { [CONFIG]: someFile }), living);
+function prepareSteps(cluster: Cluster, drifted: readonly string[], running = runningSnapshot(cluster)): readonly DeployStep[] {
+  const snapshot = drifted.reduce((before, name) => withFiles(before, name, { [CONFIG]: someFile }), running);
   return planDeploy(inputFor(cluster, snapshot)).plan.steps.filter(({ id }) => id.endsWith('/prepare'));
 }
 
-describe('changed runtimes of a living cluster', () => {
+describe('changed runtimes of a running cluster', () => {
   it('are restarted on one control plane at a time, each while the others have the quorum', () => {
     fc.assert(
       fc.property(anyDrift, ({ cluster, drifted }) => {
@@ -63,8 +63,8 @@ describe('changed runtimes of a living cluster', () => {
 
   it('wait for nobody on workers, and hold no machine up that is only to join', () => {
     const cluster = clusters.get(3)!;
-    const living = neverJoined(livingSnapshot(cluster), cluster, 'cp-3');
-    const steps = prepareSteps(cluster, ['cp-1', 'w-1', 'w-2'], living);
+    const running = neverJoined(runningSnapshot(cluster), cluster, 'cp-3');
+    const steps = prepareSteps(cluster, ['cp-1', 'w-1', 'w-2'], running);
     expect(steps.map((step) => [step.id, needsOf(step), step.gates.length])).toEqual([
       ['cp-1/prepare', [], 1],
       ['cp-3/prepare', [], 0],

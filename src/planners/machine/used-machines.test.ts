@@ -18,7 +18,7 @@ const used = (files: Readonly<Record<string, FileFact>>, ...lines: readonly stri
   withHost(bareMachines(cluster), 'cp-2', (host) => ({ files: { ...host.files, ...files }, preflight: preflightWith(['', lines.join('\n')]) }));
 
 const actionsOn = (snapshot: Snapshot): readonly Action[] =>
-  planDeploy(inputFor(cluster, snapshot)).plan.steps.flatMap(({ on, actions }) => ('lane' in on && on.lane === 'cp-2' ? actions.map(({ action }) => action) : []));
+  planDeploy(inputFor(cluster, snapshot)).plan.steps.flatMap(({ on, actions }) => ('hostId' in on && on.hostId === 'cp-2' ? actions.map(({ action }) => action) : []));
 
 function expectWhole(snapshot: Snapshot): void {
   const { plan, refused, unsupported } = planDeploy(inputFor(cluster, snapshot));

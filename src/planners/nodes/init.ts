@@ -15,8 +15,8 @@ import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
 import { restoreActions } from '../restore/plan-restored.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, laneOfNode, traitsOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf } from '../deploy/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 
@@ -32,53 +32,57 @@ export interface Creation {
 }
 
 /** Drafts the creation of the cluster on one control plane. Nothing remembers later which one it was. */
-export function planInit(scene: Scene, context: NodeContext, hosts: readonly HostFacts[], images: SomeStep): Creation {
+export function planInit(planning: Planning, context: NodeContext, hosts: readonly HostFacts[], images: SomeStep): Creation {
   const { node } = context;
-  const { board } = scene;
-  const [id, lane] = [`${node.name}/init`, laneOfNode(context)];
-  const traits = traitsOf(scene, context);
-  if (traits === undefined) return { init: board.refuse(id, lane, 'the machine could not be checked') };
+  const { board } = planning;
+  const [id, hostId] = [`${node.name}/init`, hostIdOfNode(context)];
+  const traits = traitsOf(planning, context);
+  if (traits === undefined) return { init: board.refuse(id, hostId, 'the machine could not be checked') };
   const reset = goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true });
-  const isInterrupted = initState(node.name, board.reading(lane)) === 'partial';
-  const clean = isInterrupted ? board.add({ id: `${node.name}/clean`, title: 'clean up after an interrupted kubeadm init', on: { lane }, actions: [reset] }) : undefined;
+  const isInterrupted = initState(node.name, board.reading(hostId)) === 'partial';
+  const clean = isInterrupted ? board.add({ id: `${node.name}/clean`, title: 'clean up after an interrupted kubeadm init', on: { hostId }, actions: [reset] }) : undefined;
   // It needs the same steps as init, so that no token is made if init cannot run.
   const token = board.addMeans({
     id: TOKEN_STEP,
     title: 'make a bootstrap token',
-    on: { lane },
+    on: { hostId },
     needs: after(images),
     actions: [means({ kind: 'token-generate', slot: TOKEN_SLOT })],
   });
   const init = board.add({
     id,
-    title: scene.restoration === undefined ? 'create the cluster' : 'create the cluster from the backup',
-    on: { lane },
+    title: planning.restoration === undefined ? 'create the cluster' : 'create the cluster from the backup',
+    on: { hostId },
     needs: after(images, clean, token),
     actions: [
-      ...beforeInit(scene, context),
-      goal({ kind: 'kubeadm-init', node: node.name, config: initContent(scene, context, traits, hosts) }),
+      ...beforeInit(planning, context),
+      goal({ kind: 'kubeadm-init', node: node.name, config: initContent(planning, context, traits, hosts) }),
       goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
-      ...modeActions(node.role, scene.defaults),
+      ...modeActions(node.role, planning.defaults),
     ],
   });
   return { init, token };
 }
 
 /** Files that kubeadm does not make. */
-function beforeInit(scene: Scene, context: NodeContext): readonly Planned<Action>[] {
-  if (scene.restoration !== undefined) return restoreActions(scene, context, scene.restoration);
-  return scene.defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
+function beforeInit(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (planning.restoration !== undefined) return restoreActions(planning, context, planning.restoration);
+  return planning.defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
 }
 
-function initContent(scene: Scene, context: NodeContext, traits: HostTraits, hosts: readonly HostFacts[]): Content {
+function initContent(planning: Planning, context: NodeContext, traits: HostTraits, hosts: readonly HostFacts[]): Content {
   const conntrack = decideConntrack(hosts);
-  const shared = sharedText(clusterConfiguration(scene.wide, scene.defaults), kubeletConfiguration(scene.wide, scene.defaults), kubeProxyConfiguration(scene.wide, conntrack));
-  const own = `${nodeRemarks(traits)}# conntrack of kube-proxy: ${conntrack.why}\n${nodeText(initConfiguration(context, traits, { isRestored: scene.restoration !== undefined }))}`;
-  return withSlots(scene.board.texts, `${own}---\n${shared}`, { [TOKEN_MARK]: TOKEN_SLOT });
+  const shared = sharedText(
+    clusterConfiguration(planning.wide, planning.defaults),
+    kubeletConfiguration(planning.wide, planning.defaults),
+    kubeProxyConfiguration(planning.wide, conntrack),
+  );
+  const own = `${nodeRemarks(traits)}# conntrack of kube-proxy: ${conntrack.why}\n${nodeText(initConfiguration(context, traits, { isRestored: planning.restoration !== undefined }))}`;
+  return withSlots(planning.board.texts, `${own}---\n${shared}`, { [TOKEN_MARK]: TOKEN_SLOT });
 }
 
 /** Drafts the step that reads the cluster's CA and its pin, which proxies and joins need. The files exist as soon as init has ended. */
-export function planAuthority({ board }: Scene, init: SomeStep): StepHandle {
+export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
   const authority = { title: 'the certificate authority', files: [{ path: CLUSTER_CA, slot: CA_SLOT }], pin: { path: CLUSTER_CA, slot: PIN_SLOT } };
   return board.addMeans({
     id: CA_STEP,
@@ -90,18 +94,18 @@ export function planAuthority({ board }: Scene, init: SomeStep): StepHandle {
 }
 
 /** Drafts the token with which nodes join a running cluster. */
-export function planToken({ board }: Scene, api: readonly DraftNeed[]): StepHandle {
+export function planToken({ board }: Planning, api: readonly DraftNeed[]): StepHandle {
   const actions = [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })];
   return board.addMeans({ id: TOKEN_STEP, title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
 }
 
 /** Drafts the step that reads the keys for control planes that join. `creator`: the control plane that runs init in this plan. */
-export function planSharedKeys({ board, defaults }: Scene, creator: NodeContext | undefined, api: readonly DraftNeed[]): StepHandle {
+export function planSharedKeys({ board, defaults }: Planning, creator: NodeContext | undefined, api: readonly DraftNeed[]): StepHandle {
   return board.addMeans({
     id: 'cluster/pki',
     title: 'read the keys that joining control planes need',
     // Only the creator has the keys. In the pool, the step would queue behind all add-ons.
-    on: creator === undefined ? { anyOf: CONTROL_PLANES } : { lane: laneOfNode(creator) },
+    on: creator === undefined ? { anyOf: CONTROL_PLANES } : { hostId: hostIdOfNode(creator) },
     needs: api,
     actions: [means({ kind: 'read-files', title: 'the authorities, both halves', files: sharedSecrets(defaults) })],
   });

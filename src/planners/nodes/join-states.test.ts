@@ -11,12 +11,12 @@ import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
-import { livingSnapshot, neverJoined, someFile, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, someFile, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 
 const cluster = clusterOf(plainEntry);
-const living = livingSnapshot(cluster);
+const running = runningSnapshot(cluster);
 const plan = (snapshot: Snapshot): DeployAnswer => planDeploy(inputFor(cluster, snapshot));
 const steps = ({ plan: { steps: all } }: DeployAnswer): readonly string[] => all.map(({ id }) => id);
 const peerURLs = ['https://10.0.0.12:2380'];
@@ -41,7 +41,7 @@ interface Died {
 
 /** The running cluster, but the join of this node died or never started. */
 function died(name: string, { files, node, member, isControlPlane = false }: Died): Snapshot {
-  const left = withFiles(neverJoined(living, cluster, name), name, files);
+  const left = withFiles(neverJoined(running, cluster, name), name, files);
   return withCluster(member === undefined ? left : withHost(left, name, () => ({ hasEtcdData: true })), ({ nodes, etcdMembers }) => ({
     nodes: node === true ? { ...nodes, [name]: nodeFact(name, { isControlPlane, isReady: false }) } : nodes,
     etcdMembers: member !== undefined && etcdMembers.state === 'known' ? known([...etcdMembers.value, memberFact(name, { peerURLs, ...member })]) : etcdMembers,
@@ -65,7 +65,12 @@ describe('a join that died', () => {
     ['before kubeadm wrote anything', 'cp-2', { files: { [JOIN_MARK]: someFile } }, 'join > prove'],
     ['manifests, no kubelet', 'cp-2', { files: prepared }, 'clean > join > prove'],
     ['the kubelet has made its Node, no member', 'cp-2', { files: kubeletStarted, node: true }, 'forget-join > clean > join > prove'],
-    ['the member is added, and never started', 'cp-2', { files: etcdJoined, node: true, member: { name: '', isLearner: true, isHealthy: false } }, 'forget-join > clean > join > prove'],
+    [
+      'the member is added, and never started',
+      'cp-2',
+      { files: etcdJoined, node: true, member: { name: '', isLearner: true, isHealthy: false } },
+      'forget-join > clean > join > prove',
+    ],
     ['the member learns', 'cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }, 'forget-join > clean > join > prove'],
     ['the member votes, the Node is no control plane yet', 'cp-2', { files: etcdJoined, node: true, member: {} }, 'forget-join > clean > join > prove'],
     ['all of it, but the mark was not taken away', 'cp-2', { files: etcdJoined, node: true, isControlPlane: true, member: {} }, ''],
@@ -84,14 +89,14 @@ describe('a join that died', () => {
     const { plan: made } = plan(died('cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }));
     const forget = made.steps.find(({ id }) => id === 'cp-2/forget-join');
     expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
-    expect(forget?.on).not.toEqual({ lane: 'cp-2' });
+    expect(forget?.on).not.toEqual({ hostId: 'cp-2' });
     expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({ step: 'cp-2/forget-join', when: 'succeeded' });
   });
 });
 
 describe('a join whose kubelet came to its end without kubeadm', () => {
   it.each(['cp-2', 'w-1'])('has the token taken from %s with which its kubelet was let in', (name) => {
-    const left = withFiles(living, name, { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile });
+    const left = withFiles(running, name, { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile });
     const removed = plan(left).plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'absent' ? [action] : [])));
     expect(removed.map(({ path }) => path)).toEqual([BOOTSTRAP_KUBELET_CONF, JOIN_MARK]);
     expect(removed[0]).toMatchObject({ secret: true });
@@ -118,7 +123,7 @@ describe('what no run of ours left so', () => {
     expect(repairs(answer, 'cp-2')).toBe('');
     expect(answer.plan.steps.filter(({ id }) => id.startsWith('cp-2/'))).toEqual([]);
     expect(answer.unsupported).toEqual([]);
-    expect(answer.refused).toContainEqual({ id: 'cp-2/prepare', lane: 'cp-2', why: expect.stringMatching(/its machine has no files of Kubernetes. It was installed again/) });
+    expect(answer.refused).toContainEqual({ id: 'cp-2/prepare', hostId: 'cp-2', why: expect.stringMatching(/its machine has no files of Kubernetes. It was installed again/) });
     expect(steps(answer)).toContain('w-1/join');
   });
 
@@ -135,25 +140,25 @@ describe('no API server answers', () => {
   const manifests = { [manifestPath('kube-apiserver')]: someFile, [manifestPath('etcd')]: someFile };
 
   it.each<readonly [what: string, snapshot: Snapshot]>([
-    ['a cluster that is down', silent(living)],
+    ['a cluster that is down', silent(running)],
     ['one control plane that init has ended on: admin.conf, no super-admin.conf', withFiles(bare, 'cp-1', { ...manifests, [ADMIN_CONF]: someFile })],
     ['one control plane with the mark of a join: others of its cluster may not be in the file', withFiles(bare, 'cp-2', prepared)],
     ['two control planes with traces, one marked', withFiles(withFiles(bare, 'cp-1', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', manifests)],
     ['a machine that could not be checked', unreachable(bare, 'cp-2')],
     ['data of etcd alone', withHost(bare, 'cp-3', () => ({ hasEtcdData: true }))],
-  ])('%s is obscured: nothing is begun, nothing cleaned', (_what, snapshot) => {
+  ])('%s cannot be observed: nothing is begun, nothing cleaned', (_what, snapshot) => {
     const answer = plan(snapshot);
-    expect(answer.obscured).toEqual(expect.any(String));
+    expect(answer.unobserved).toEqual(expect.any(String));
     const kinds = answer.plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action.kind));
     expect(kinds.filter((kind) => kind.startsWith('kubeadm') || kind.endsWith('-absent'))).toEqual([]);
   });
 
   it('says what keeps the API server from running, and what to do', () => {
-    const stopped = withHost(silent(living), 'cp-2', ({ units }) => ({
+    const stopped = withHost(silent(running), 'cp-2', ({ units }) => ({
       units: { ...units, 'kubelet.service': { load: 'loaded', active: 'inactive', enabled: 'disabled', mainPid: 0 } },
     }));
     const answer = plan(withFiles(stopped, 'cp-3', { [manifestPath('kube-apiserver')]: { type: 'absent' } }));
-    expect(answer.obscured).toBe(
+    expect(answer.unobserved).toBe(
       'cp-1, cp-2, cp-3 have a control plane, but no API server answers: kubelet does not run on cp-2 (systemctl enable --now kubelet); /etc/kubernetes/manifests/kube-apiserver.yaml is missing on cp-3 (put it back from a copy or a backup)',
     );
   });
@@ -169,7 +174,7 @@ describe('no API server answers', () => {
     ],
   ])('%s: begun there', (_what, snapshot, node, clean) => {
     const answer = plan(snapshot);
-    expect(answer.obscured).toBeUndefined();
+    expect(answer.unobserved).toBeUndefined();
     expect(steps(answer).filter((id) => /\/(init|clean)$/.test(id))).toEqual([...(clean ? [`${node}/clean`] : []), `${node}/init`]);
     expect(steps(plan(settle(foldPlan(answer.plan, snapshot))))).toEqual([]);
   });
@@ -185,7 +190,7 @@ it('a machine that cannot be prepared is not begun on: no token is made for an i
 
 describe('a single control plane that lives', () => {
   const one = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.slice(0, 1) });
-  const alive = livingSnapshot(one);
+  const alive = runningSnapshot(one);
   it.each<readonly [what: string, snapshot: Snapshot]>([
     ['etcd does not answer for a moment', withCluster(alive, () => ({ etcdMembers: unknown('timed out') }))],
     [
@@ -214,21 +219,21 @@ describe('a single control plane that lives', () => {
 
 describe('a member that cannot be reached', () => {
   it('has its steps refused and nothing else planned: no keys are read, no token made', () => {
-    const answer = plan(unreachable(living, 'cp-2'));
+    const answer = plan(unreachable(running, 'cp-2'));
     expect(steps(answer)).toEqual([]);
     expect(answer.unsupported).toEqual([]);
     expect(answer.refused.length).toBeGreaterThan(0);
-    expect(answer.refused.filter(({ lane, id }) => lane !== 'cp-2' && !id.startsWith('cp-2/'))).toEqual([]);
+    expect(answer.refused.filter(({ hostId, id }) => hostId !== 'cp-2' && !id.startsWith('cp-2/'))).toEqual([]);
   });
 
   it.each(['cp-3', 'w-1'])('does not keep %s from joining', (joining) => {
-    const answer = plan(unreachable(neverJoined(living, cluster, joining), 'cp-2'));
+    const answer = plan(unreachable(neverJoined(running, cluster, joining), 'cp-2'));
     expect(steps(answer)).toContain(`${joining}/join`);
     expect(answer.refused.map(({ id }) => id).filter((id) => id.startsWith(`${joining}/`))).toEqual([]);
   });
 
   it('may have joined long ago, so users see only that its preparation is skipped', () => {
-    const refused = plan(unreachable(living, 'w-1')).refused.filter(({ id }) => id === 'w-1/prepare' || id === 'w-1/join');
+    const refused = plan(unreachable(running, 'w-1')).refused.filter(({ id }) => id === 'w-1/prepare' || id === 'w-1/join');
     expect(refused.map(({ id, isImplied }) => [id, isImplied])).toEqual([
       ['w-1/prepare', undefined],
       ['w-1/join', true],
@@ -238,7 +243,7 @@ describe('a member that cannot be reached', () => {
   it('is refused alone where it is a worker; a half-done control plane is repaired meanwhile', () => {
     const answer = plan(unreachable(died('cp-3', { files: kubeletStarted, node: true }), 'w-1'));
     expect(repairs(answer, 'cp-3')).toBe('forget-join > clean > join > prove');
-    expect(answer.refused.filter(({ lane, id }) => lane !== 'w-1' && !id.startsWith('w-1/')).map(({ id, why }) => `${id}: ${why}`)).toEqual([
+    expect(answer.refused.filter(({ hostId, id }) => hostId !== 'w-1' && !id.startsWith('w-1/')).map(({ id, why }) => `${id}: ${why}`)).toEqual([
       'cluster/ready: needs w-1/prepare, which is skipped',
     ]);
   });

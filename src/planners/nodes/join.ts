@@ -12,8 +12,8 @@ import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
 import { peerCertificateToJoin } from '../removal/moving-control-planes.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { PIN_SLOT, TOKEN_SLOT, joinStateOf, laneOfNode, peerURLOf, traitsOf, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { PIN_SLOT, TOKEN_SLOT, joinStateOf, hostIdOfNode, peerURLOf, traitsOf, isControlPlane } from '../deploy/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS } from '../board/step-types.ts';
 import type { Gate, Draft } from '../board/step-types.ts';
@@ -36,23 +36,23 @@ export interface Join {
 }
 
 /** Drafts the join of one node and the proof of its identity. If an earlier join died half-way, the machine is cleaned first. */
-export function planJoin(scene: Scene, context: NodeContext, turns: Turns, { prepared, forgotten, needs, areMoving = false }: Joining): Join {
+export function planJoin(planning: Planning, context: NodeContext, turns: Turns, { prepared, forgotten, needs, areMoving = false }: Joining): Join {
   const { node } = context;
-  const traits = traitsOf(scene, context);
-  if (traits === undefined) return { join: turns.refuse(joinId(context), laneOfNode(context), 'the machine could not be checked') };
-  const cleaned = planClean(scene, context, forgotten);
+  const traits = traitsOf(planning, context);
+  if (traits === undefined) return { join: turns.refuse(joinId(context), hostIdOfNode(context), 'the machine could not be checked') };
+  const cleaned = planClean(planning, context, forgotten);
   const joinsEtcd = isControlPlane(context);
   const join = turns.require({
     id: joinId(context),
     title: `join as a ${joinsEtcd ? 'control plane' : 'worker'}`,
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     needs: [...after(prepared?.images, prepared?.programs, forgotten, cleaned), ...needs],
     gates: joinsEtcd ? [{ gate: 'etcd-joinable', deadlineMs: QUORUM_DEADLINE_MS }] : [],
     actions: [
-      ...(joinsEtcd ? secretActions(scene) : []),
-      ...(joinsEtcd && areMoving ? peerCertificateToJoin(scene, context) : []),
-      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(scene, context, traits), ...(!joinsEtcd && { firstImages: firstImages(scene) }) }),
-      ...modeActions(node.role, scene.defaults),
+      ...(joinsEtcd ? secretActions(planning) : []),
+      ...(joinsEtcd && areMoving ? peerCertificateToJoin(planning, context) : []),
+      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(planning, context, traits), ...(!joinsEtcd && { firstImages: firstImages(planning) }) }),
+      ...modeActions(node.role, planning.defaults),
     ],
   });
   return isPlanned(join) ? { join, proof: turns.addMeans(identityProof(context)) } : { join };
@@ -61,13 +61,13 @@ export function planJoin(scene: Scene, context: NodeContext, turns: Turns, { pre
 const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
 
 /** Refuses the join of a node that could not be observed. It may have joined long ago. */
-export function refuseJoin({ board }: Scene, context: NodeContext, prepared: SomeStep): Join {
-  const [id, lane] = [joinId(context), laneOfNode(context)];
-  return { join: prepared?.state === 'refused' ? board.refuseWith(id, lane, prepared) : board.refuse(id, lane, 'could not check whether it has joined') };
+export function refuseJoin({ board }: Planning, context: NodeContext, prepared: SomeStep): Join {
+  const [id, hostId] = [joinId(context), hostIdOfNode(context)];
+  return { join: prepared?.state === 'refused' ? board.refuseWith(id, hostId, prepared) : board.refuse(id, hostId, 'could not check whether it has joined') };
 }
 
 /** Images of the pods that run on every node. Those that a node pulls are unpacked already. */
-function firstImages({ wide, release, parts }: Scene): readonly string[] {
+function firstImages({ wide, release, parts }: Planning): readonly string[] {
   return wide.pull === undefined ? nodeImagesOf(parts).map((role) => release.images[role]) : [];
 }
 
@@ -76,14 +76,14 @@ export const identityOf = (node: string): Gate => ({ gate: 'identity', node, dea
 /** A step without actions. Later steps wait for it until the node shows its own identity everywhere. */
 export function identityProof(context: NodeContext, name = 'prove'): Draft {
   const { node } = context;
-  return { id: `${node.name}/${name}`, title: 'verify its identity', on: { lane: laneOfNode(context) }, gates: [identityOf(node.name)], actions: [] };
+  return { id: `${node.name}/${name}`, title: 'verify its identity', on: { hostId: hostIdOfNode(context) }, gates: [identityOf(node.name)], actions: [] };
 }
 
-function joinContent({ board }: Scene, context: NodeContext, traits: HostTraits): Content {
+function joinContent({ board }: Planning, context: NodeContext, traits: HostTraits): Content {
   return withSlots(board.texts, `${nodeRemarks(traits)}${nodeText(joinConfiguration(context, traits))}`, { [TOKEN_MARK]: TOKEN_SLOT, [PIN_MARK]: PIN_SLOT });
 }
 
-function secretActions({ defaults }: Scene): readonly Planned<Action>[] {
+function secretActions({ defaults }: Planning): readonly Planned<Action>[] {
   return sharedSecrets(defaults).map(({ path, slot }) => means({ kind: 'place-secret', path, slot }));
 }
 
@@ -91,11 +91,11 @@ function secretActions({ defaults }: Scene): readonly Planned<Action>[] {
  * Drafts the removal of what an interrupted join left in the cluster: its member, through another one, and then its Node object. This comes before all restarts, because a member
  * that is down keeps their gates closed.
  */
-export function planForgottenJoin(scene: Scene, context: NodeContext): SomeStep {
+export function planForgottenJoin(planning: Planning, context: NodeContext): SomeStep {
   const { name, address } = context.node;
-  if (joinStateOf(scene, context) !== 'partial') return undefined;
+  if (joinStateOf(planning, context) !== 'partial') return undefined;
   const peerURL = peerURLOf(address.openFor(name));
-  return scene.board.add({
+  return planning.board.add({
     id: `${name}/forget-join`,
     title: 'remove an interrupted join from the cluster',
     on: { anyOf: controlPlanesBut(name) },
@@ -105,13 +105,13 @@ export function planForgottenJoin(scene: Scene, context: NodeContext): SomeStep 
   });
 }
 
-function planClean(scene: Scene, context: NodeContext, forgotten: SomeStep): SomeStep {
+function planClean(planning: Planning, context: NodeContext, forgotten: SomeStep): SomeStep {
   const { name } = context.node;
-  if (joinStateOf(scene, context) !== 'partial') return undefined;
-  return scene.board.add({
+  if (joinStateOf(planning, context) !== 'partial') return undefined;
+  return planning.board.add({
     id: `${name}/clean`,
     title: 'clean up after an interrupted kubeadm join',
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     needs: after(forgotten),
     actions: [goal({ kind: 'kubeadm-reset', node: name, endsCluster: false })],
   });

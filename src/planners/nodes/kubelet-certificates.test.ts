@@ -9,11 +9,11 @@ import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, withCluster, withHost } from '../testing/running.ts';
 import { sharedBytes } from '../testing/plan-bytes.ts';
 
 const cluster = clusterOf(plainEntry);
-const living = livingSnapshot(cluster);
+const running = runningSnapshot(cluster);
 const planOf = (snapshot: Snapshot) => planDeploy(inputFor(cluster, snapshot)).plan;
 const stepsOf = (snapshot: Snapshot) => planOf(snapshot).steps.map(({ id }) => id);
 const LIST = `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`;
@@ -43,20 +43,20 @@ it('lists the addresses before nodes join, and waits for each certificate', () =
 });
 
 it('plans only the wait where a run died before the certificate came', () => {
-  const waiting = withHost(living, 'w-1', ({ certificates }) => ({
+  const waiting = withHost(running, 'w-1', ({ certificates }) => ({
     certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE)),
   }));
-  expect(stepsOf(living)).toEqual([]);
+  expect(stepsOf(running)).toEqual([]);
   expect(stepsOf(waiting)).toEqual(['w-1/certificate']);
 });
 
 it('takes a node out of the list that the cluster file does not have', () => {
-  const longer = withCluster(living, ({ configMaps }) => ({ configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } } }));
+  const longer = withCluster(running, ({ configMaps }) => ({ configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } } }));
   expect(stepsOf(longer)).toEqual(['cluster/addresses']);
 });
 
 it('changes nothing of this in clusters with the first defaults, and joins nodes to them as before', () => {
-  const { steps } = planOf(withFirstDefaults(neverJoined(living, cluster, 'w-1')));
+  const { steps } = planOf(withFirstDefaults(neverJoined(running, cluster, 'w-1')));
   const text = JSON.stringify(steps);
   expect(steps.map(({ id }) => id)).toContain('w-1/join');
   for (const word of [KUBELET_APPROVER_UNIT, KUBELET_ADDRESSES.name, 'kubelet-certificate']) expect(text).not.toContain(word);

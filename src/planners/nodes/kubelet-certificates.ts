@@ -2,15 +2,15 @@ import type { Action } from '../../actions/action.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 
 export const ADDRESSES_STEP = 'cluster/addresses';
 const DEADLINE_SECONDS = 180;
 
 /** Drafts the list that tells control planes which serving certificate a kubelet may have. It comes before the joins, because the approver works without a run of kubewright. */
-export function planAddresses({ board, defaults }: Scene, contexts: readonly NodeContext[], api: readonly DraftNeed[]): SomeStep {
+export function planAddresses({ board, defaults }: Planning, contexts: readonly NodeContext[], api: readonly DraftNeed[]): SomeStep {
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
   const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, node.address.openFor(node.name)]));
   return board.add({
@@ -23,15 +23,15 @@ export function planAddresses({ board, defaults }: Scene, contexts: readonly Nod
 }
 
 /** Drafts the wait for the kubelet's serving certificate. */
-export function planCertificate(scene: Scene, context: NodeContext, needs: readonly DraftNeed[]): SomeStep {
+export function planCertificate(planning: Planning, context: NodeContext, needs: readonly DraftNeed[]): SomeStep {
   const { node } = context;
   const action: Action = { kind: 'kubelet-certificate', node: node.name, address: node.address.openFor(node.name), deadlineSeconds: DEADLINE_SECONDS };
-  scene.board.ask(action);
-  if (!scene.defaults.has('signed-kubelet-certificates') || joinStateOf(scene, context) !== 'joined') return undefined;
-  return scene.board.add({
+  planning.board.ask(action);
+  if (!planning.defaults.has('signed-kubelet-certificates') || joinStateOf(planning, context) !== 'joined') return undefined;
+  return planning.board.add({
     id: `${node.name}/certificate`,
     title: 'wait for the serving certificate of the kubelet',
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     needs,
     actions: [goal(action)],
   });

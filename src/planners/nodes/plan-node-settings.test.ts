@@ -9,7 +9,7 @@ import type { NodeEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
-import { livingSnapshot, neverJoined, withCluster } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, withCluster } from '../testing/running.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 
 const CONTROL_PLANE_TAINT = { key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' };
@@ -17,7 +17,7 @@ const GPU = { key: 'gpu', value: '', effect: 'NoExecute' };
 
 const clusterWith = (fields: Partial<NodeEntry>) => clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => (node.name === 'w-1' ? { ...node, ...fields } : node)) });
 const cluster = clusterWith({});
-const living = livingSnapshot(cluster);
+const running = runningSnapshot(cluster);
 
 function withNode(snapshot: Snapshot, name: string, fields: Partial<NodeFact>): Snapshot {
   return withCluster(snapshot, ({ nodes }) => {
@@ -42,8 +42,8 @@ function settingsOf(snapshot: Snapshot, of = cluster): readonly NodeSettingsActi
 const annotated = (labels: string, taints: string): NodeFact['annotations'] => ({ 'kubewright.dev/labels': labels, 'kubewright.dev/taints': taints });
 
 test.each([
-  ['of today', living],
-  ['of an earlier version', asBefore(living)],
+  ['of today', running],
+  ['of an earlier version', asBefore(running)],
 ])('an annotation takes no taint from a control plane, in a cluster %s', (_, snapshot) => {
   const attacked = withNode(snapshot, 'cp-1', {
     taints: [CONTROL_PLANE_TAINT, GPU],
@@ -55,17 +55,17 @@ test.each([
 it('an annotation takes no label or taint of Kubernetes from a worker', () => {
   const labels = { 'kubernetes.io/hostname': 'w-1', 'node.kubernetes.io/zone': 'a', 'cluster.x-k8s.io/owner': 'b', 'topology.kubernetes.io/region': 'c' };
   const taints = [{ key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' }];
-  const attacked = withNode(asBefore(living), 'w-1', { labels, taints, annotations: annotated(Object.keys(labels).join(','), 'node.kubernetes.io/unschedulable:NoSchedule') });
+  const attacked = withNode(asBefore(running), 'w-1', { labels, taints, annotations: annotated(Object.keys(labels).join(','), 'node.kubernetes.io/unschedulable:NoSchedule') });
   expect(settingsOf(attacked)).toMatchObject([{ node: 'w-1', dropLabels: [], dropTaints: [] }]);
 });
 
 it('in a cluster with records, annotations are not read at all', () => {
-  const attacked = withNode(living, 'w-1', { labels: { theirs: '1' }, taints: [GPU], annotations: annotated('theirs', 'gpu:NoExecute') });
+  const attacked = withNode(running, 'w-1', { labels: { theirs: '1' }, taints: [GPU], annotations: annotated('theirs', 'gpu:NoExecute') });
   expect(settingsOf(attacked)).toEqual([]);
 });
 
 it('the annotations of an earlier version count once: what has left the file goes from the node, and so do they', () => {
-  const before = withNode(asBefore(living), 'w-1', {
+  const before = withNode(asBefore(running), 'w-1', {
     labels: { disk: 'fast', old: '1', theirs: '1' },
     taints: [GPU],
     annotations: { ...annotated('disk,old', 'gpu:NoExecute'), other: 'x' },
@@ -83,7 +83,7 @@ it('the annotations of an earlier version count once: what has left the file goe
 });
 
 it('what has left the file goes from the node by its record', () => {
-  const recorded = withNode(living, 'w-1', { labels: { old: '1', theirs: '1' }, taints: [GPU], record: recordOf('old', 'gpu:NoExecute') });
+  const recorded = withNode(running, 'w-1', { labels: { old: '1', theirs: '1' }, taints: [GPU], record: recordOf('old', 'gpu:NoExecute') });
   expect(settingsOf(recorded)).toMatchObject([{ node: 'w-1', dropLabels: ['old'], dropTaints: ['gpu:NoExecute'] }]);
 });
 
@@ -93,5 +93,5 @@ it('a node more or less changes no record of others', () => {
     ...plainEntry,
     nodes: [...plainEntry.nodes.map((node) => ({ ...node, labels })), { name: 'w-9', address: '10.0.0.99', role: 'worker', labels, taints: [] }],
   });
-  expect(settingsOf(neverJoined(livingSnapshot(all), all, 'w-9'), all).map(({ node }) => node)).toEqual(['w-9']);
+  expect(settingsOf(neverJoined(runningSnapshot(all), all, 'w-9'), all).map(({ node }) => node)).toEqual(['w-9']);
 });

@@ -2,7 +2,7 @@ import type { Leftovers } from '../../actions/kinds/node-settings.ts';
 import { droppedSettingsKey } from '../../actions/kinds/node-settings.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Pool, Draft } from '../board/step-types.ts';
 
@@ -12,18 +12,18 @@ export function returnDraft(node: string, title: string, pool: Pool): Draft {
 }
 
 /** Drafts the return of a node that an earlier run drained, and that stays in the cluster. */
-export function planReturn({ board }: Scene, { node }: NodeContext, api: readonly DraftNeed[]): void {
+export function planReturn({ board }: Planning, { node }: NodeContext, api: readonly DraftNeed[]): void {
   board.add({ ...returnDraft(node.name, 'accept pods again', CONTROL_PLANES), needs: api });
 }
 
 const NOTHING_LEFT: Leftovers = { dropLabels: [], dropTaints: [], isRecorded: false, dropsAnnotations: false };
 
 /** Drafts labels and taints of a Node object. Does nothing if the file has none and none of kubewright's are left. */
-export function planNodeSettings(scene: Scene, { node }: NodeContext, needs: readonly DraftNeed[]): SomeStep {
+export function planNodeSettings(planning: Planning, { node }: NodeContext, needs: readonly DraftNeed[]): SomeStep {
   const labels = node.labels.openFor(node.name);
   const taints = node.taints.openFor(node.name);
-  const { dropLabels, dropTaints, isRecorded, dropsAnnotations } = scene.board.read(undefined, droppedSettingsKey(node.name, labels, taints)) ?? NOTHING_LEFT;
+  const { dropLabels, dropTaints, isRecorded, dropsAnnotations } = planning.board.read(undefined, droppedSettingsKey(node.name, labels, taints)) ?? NOTHING_LEFT;
   if (Object.keys(labels).length + taints.length === 0 && !isRecorded) return undefined;
   const action = { kind: 'node-settings', node: node.name, labels, taints, dropLabels, dropTaints, ...(dropsAnnotations && { dropsAnnotations }) } as const;
-  return scene.board.add({ id: `${node.name}/settings`, title: 'set labels and taints', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
+  return planning.board.add({ id: `${node.name}/settings`, title: 'set labels and taints', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
 }

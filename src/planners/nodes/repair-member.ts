@@ -8,45 +8,45 @@ import { after } from '../board/step-handle.ts';
 import { nodeRemarks, phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode, traitsOf, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { hasOtherVersion } from '../upgrade/other-versions.ts';
 
 /** Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or its mark as a control plane. */
-export function planMemberRepair(scene: Scene, context: NodeContext, { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep }): readonly StepHandle[] {
+export function planMemberRepair(planning: Planning, context: NodeContext, { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep }): readonly StepHandle[] {
   const { name } = context.node;
-  const { board } = scene;
-  const traits = traitsOf(scene, context);
-  if (traits === undefined || joinStateOf(scene, context) !== 'joined') return [];
-  const manifests = isControlPlane(context) ? planManifests(scene, context, traits, prepared) : undefined;
+  const { board } = planning;
+  const traits = traitsOf(planning, context);
+  if (traits === undefined || joinStateOf(planning, context) !== 'joined') return [];
+  const manifests = isControlPlane(context) ? planManifests(planning, context, traits, prepared) : undefined;
   const registered = board.add({
     id: `${name}/register`,
     title: 'register the node again',
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     needs: after(proxy, manifests),
-    actions: [goal({ kind: 'node-registered', node: name, hasFlannel: scene.parts.network.leftovers?.links?.includes('cni0') === true })],
+    actions: [goal({ kind: 'node-registered', node: name, hasFlannel: planning.parts.network.leftovers?.links?.includes('cni0') === true })],
   });
   if (manifests === undefined) return [registered];
   const actions = [goal({ kind: 'control-plane-marked', node: name })];
   return [manifests, registered, board.add({ id: `${name}/mark`, title: 'mark the node as a control plane', on: { anyOf: CONTROL_PLANES }, needs: after(registered), actions })];
 }
 
-function planManifests(scene: Scene, context: NodeContext, traits: HostTraits, prepared: SomeStep): StepHandle {
-  const [id, lane] = [`${context.node.name}/manifests`, laneOfNode(context)];
-  if (hasOtherVersion(scene) && lacksManifest(scene, context))
-    return scene.board.refuse(id, lane, 'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first');
-  return scene.board.add({
+function planManifests(planning: Planning, context: NodeContext, traits: HostTraits, prepared: SomeStep): StepHandle {
+  const [id, hostId] = [`${context.node.name}/manifests`, hostIdOfNode(context)];
+  if (hasOtherVersion(planning) && lacksManifest(planning, context))
+    return planning.board.refuse(id, hostId, 'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first');
+  return planning.board.add({
     id,
     title: 'write missing manifests again',
-    on: { lane },
+    on: { hostId },
     needs: after(prepared),
-    actions: CONTROL_PLANE_COMPONENTS.map((component) => goal({ kind: 'kubeadm-manifest', component, config: manifestContent(scene, context, { traits, component }) })),
+    actions: CONTROL_PLANE_COMPONENTS.map((component) => goal({ kind: 'kubeadm-manifest', component, config: manifestContent(planning, context, { traits, component }) })),
   });
 }
 
-function lacksManifest({ board }: Scene, context: NodeContext): boolean {
-  return CONTROL_PLANE_COMPONENTS.some((component) => board.read(laneOfNode(context), fileKey(manifestPath(component)))?.type === 'absent');
+function lacksManifest({ board }: Planning, context: NodeContext): boolean {
+  return CONTROL_PLANE_COMPONENTS.some((component) => board.read(hostIdOfNode(context), fileKey(manifestPath(component)))?.type === 'absent');
 }
 
 interface Wanted {
@@ -54,7 +54,7 @@ interface Wanted {
   readonly component: (typeof CONTROL_PLANE_COMPONENTS)[number];
 }
 
-function manifestContent({ board, defaults, wide }: Scene, context: NodeContext, { traits, component }: Wanted): Content {
+function manifestContent({ board, defaults, wide }: Planning, context: NodeContext, { traits, component }: Wanted): Content {
   const shared = component === 'etcd' ? restoredMember(wide, defaults) : clusterConfiguration(wide, defaults);
   return board.texts.contentOf(`${nodeRemarks(traits)}${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(shared)}`);
 }

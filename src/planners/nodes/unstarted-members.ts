@@ -4,8 +4,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { isPlanned } from '../board/step-handle.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode, peerURLOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode, peerURLOf } from '../deploy/planning.ts';
 import { CONTROL_PLANES, QUORUM_DEADLINE_MS, goal } from '../board/step-types.ts';
 
 /** An etcd member that a join has added, and whose machine is gone. etcd takes no other member until it is removed. */
@@ -28,15 +28,15 @@ const unstartedKey = clusterKey(
 );
 
 /** Drafts the removal of members whose machines were replaced during their join. A member at a foreign address stays unless it blocks a join of this plan. */
-export function planUnstartedMembers(scene: Scene, contexts: readonly NodeContext[], removals: readonly Removal[]): readonly UnstartedMember[] {
-  const { board } = scene;
-  const isLeftOut = ({ node }: NodeContext): boolean => scene.leftOut.has(node.name);
+export function planUnstartedMembers(planning: Planning, contexts: readonly NodeContext[], removals: readonly Removal[]): readonly UnstartedMember[] {
+  const { board } = planning;
+  const isLeftOut = ({ node }: NodeContext): boolean => planning.leftOut.has(node.name);
   const joinsAgain = ({ node }: NodeContext): boolean => removals.some(({ successor }) => successor === node.name);
   const joinsEtcd = (context: NodeContext): boolean =>
-    context.node.role === 'control-plane' && !isLeftOut(context) && (joinsAgain(context) || ['absent', 'partial'].includes(joinStateOf(scene, context)));
+    context.node.role === 'control-plane' && !isLeftOut(context) && (joinsAgain(context) || ['absent', 'partial'].includes(joinStateOf(planning, context)));
   return (board.read(undefined, unstartedKey) ?? []).flatMap((peerURL) => {
     const owner = contexts.find(({ node }) => peerURLOf(node.address.openFor(node.name)) === peerURL);
-    const isWanted = owner === undefined ? contexts.some(joinsEtcd) : !isLeftOut(owner) && (joinsAgain(owner) || hasNoMember(scene, owner));
+    const isWanted = owner === undefined ? contexts.some(joinsEtcd) : !isLeftOut(owner) && (joinsAgain(owner) || hasNoMember(planning, owner));
     if (!isWanted) return [];
     // The action and the gate also match members by name. No name of a node has a port.
     const { hostname: address, host: node } = new URL(peerURL);
@@ -52,8 +52,8 @@ export function planUnstartedMembers(scene: Scene, contexts: readonly NodeContex
 }
 
 /** Whether the machine at this address will never start the member. If it still has its interrupted join, `join.ts` repairs both. */
-function hasNoMember(scene: Scene, context: NodeContext): boolean {
-  const state = joinStateOf(scene, context);
+function hasNoMember(planning: Planning, context: NodeContext): boolean {
+  const state = joinStateOf(planning, context);
   if (state === 'partial') return false;
-  return hostTraces(scene.board.reading(laneOfNode(context))) === 'none' || (state === 'joined' && context.node.role === 'worker');
+  return hostTraces(planning.board.reading(hostIdOfNode(context))) === 'none' || (state === 'joined' && context.node.role === 'worker');
 }

@@ -56,8 +56,9 @@ export function judgeMembers(planes: readonly SeenControlPlane[], dead: Readonly
   if (survivor === undefined)
     return obstacle(`none of ${listOf(holders.map(namesOf), 'and')} has data from which etcd can continue: they were removed from it, or never got a vote`, RESTORE);
   const { names: members, count } = votersOf(survivor, planes);
-  const strange = [...dead].filter((name) => !members.includes(name) && !planes.some((plane) => plane.name === name));
-  if (strange.length > 0) return obstacle(`--dead names ${listOf(strange, 'and')}, which is no control plane of this cluster`, `its control planes are ${listOf(members, 'and')}`);
+  const unexpected = [...dead].filter((name) => !members.includes(name) && !planes.some((plane) => plane.name === name));
+  if (unexpected.length > 0)
+    return obstacle(`--dead names ${listOf(unexpected, 'and')}, which is no control plane of this cluster`, `its control planes are ${listOf(members, 'and')}`);
   const missing = members.filter((name) => !current.some((holder) => holder.name === name) && !dead.has(name) && planes.find((plane) => plane.name === name)?.etcd === undefined);
   const early = whyTooEarly({ count, current: current.map(namesOf), missing });
   if (early === undefined) return { ...survivor, members };

@@ -10,8 +10,8 @@ import { whyApiDown } from '../../facts/why-api-down.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import { membership } from '../../model/membership.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { KEPT_DIR } from '../../shell/remote-paths.ts';
 import type { SomeStep, DraftNeed } from '../board/step-handle.ts';
 import { finished, after } from '../board/step-handle.ts';
@@ -69,25 +69,25 @@ const MEBIBYTE = 1024 * 1024;
 export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput): Recovery | { readonly obstacle: RecoveryObstacle } {
   const board = new DraftBoard(snapshot);
   const answer = (survival?: Survival): Recovery => ({ plan: board.plan(desired), refused: board.refused(), survival });
-  const lanes = cluster.nodes.map(({ name }) => laneId(name));
+  const hostIds = cluster.nodes.map(({ name }) => toHostId(name));
   if (snapshot.cluster.state === 'known') {
     const left = leftToForget(board, cluster, dead);
     if ('obstacle' in left) return left;
-    for (const node of left) planForgetting(board, { node, lane: snapshot.cluster.value.via, needs: [] });
+    for (const node of left) planForgetting(board, { node, hostId: snapshot.cluster.value.via, needs: [] });
     return answer();
   }
-  const serving = whyServing(board, lanes);
+  const serving = whyServing(board, hostIds);
   if (serving !== undefined) return { obstacle: serving };
-  const planes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => ({ name, etcd: board.read(laneId(name), ownEtcdKey) }));
+  const planes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }));
   const survivor = judgeMembers(planes, dead);
   if ('obstacle' in survivor) {
     // A service or a manifest that is missing on a reachable machine may be all that etcd lacks.
-    const stopped = planes.flatMap(({ name, etcd }) => (etcd?.log === undefined ? [] : whyApiDown(name, board.reading(laneId(name)))));
+    const stopped = planes.flatMap(({ name, etcd }) => (etcd?.log === undefined ? [] : whyApiDown(name, board.reading(toHostId(name)))));
     return stopped.length === 0 ? survivor : { obstacle: { ...survivor.obstacle, stopped } };
   }
   const obstacle = whyNotThere(board, survivor);
   if (obstacle !== undefined) return { obstacle };
-  const others: readonly string[] = planes.map(({ name }) => name).filter((name) => name !== survivor.name && hostTraces(board.reading(laneId(name))) === 'some');
+  const others: readonly string[] = planes.map(({ name }) => name).filter((name) => name !== survivor.name && hostTraces(board.reading(toHostId(name))) === 'some');
   const survival = { survivor, others, lost: survivor.members.filter((name) => name !== survivor.name && !others.includes(name)) };
   draft(board, cluster, survival);
   return answer(survival);
@@ -96,7 +96,7 @@ export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput
 /** Named after the data, so that a run that continues another one makes no second copy. */
 const keptIn = (log: EtcdLog | undefined): string => `${KEPT_DIR}/etcd-${log?.term ?? 0}-${log?.committed ?? 0}`;
 function draft(board: DraftBoard, cluster: Cluster, { survivor, others, lost }: Survival): void {
-  const lane = laneId(survivor.name);
+  const hostId = toHostId(survivor.name);
   const own = cluster.nodes.find((node) => node.name === survivor.name);
   const address = own?.address.openFor(own.name) ?? '';
   const upstreams = new Map<string, SomeStep>(cluster.nodes.map((node) => [node.name, planUpstream(board, cluster, { node, survivor: survivor.name, address })]));
@@ -104,22 +104,22 @@ function draft(board: DraftBoard, cluster: Cluster, { survivor, others, lost }: 
     board.add({
       id: `${other}/set-aside`,
       title: 'stop its control plane, and keep the data of etcd',
-      on: { lane: laneId(other) },
+      on: { hostId: toHostId(other) },
       needs: finished(upstreams.get(other)),
-      actions: [goal({ kind: 'etcd-set-aside', node: other, directory: keptIn(board.read(laneId(other), ownEtcdKey)?.log) })],
+      actions: [goal({ kind: 'etcd-set-aside', node: other, directory: keptIn(board.read(toHostId(other), ownEtcdKey)?.log) })],
     }),
   );
   const step = board.add({
     id: `${survivor.name}/new-cluster`,
     title: 'continue etcd with only this member',
-    on: { lane },
+    on: { hostId },
     needs: [...after(...setAside), ...finished(...upstreams.values())],
     actions: [
       goal({ kind: 'etcd-alone', node: survivor.name, others: [...others, ...lost], directory: keptIn(survivor.log) }),
       goal({ kind: 'api-serving', node: survivor.name, address, server: `https://${address}:${API_SERVER_PORT}` }),
     ],
   });
-  for (const node of lost) planForgetting(board, { node, lane, needs: after(step) });
+  for (const node of lost) planForgetting(board, { node, hostId, needs: after(step) });
 }
 
 interface OneUpstream {
@@ -130,16 +130,16 @@ interface OneUpstream {
 
 /** Clients of this node reach only the survivor, until `apply` adds new control planes. Machines without a proxy have no clients. */
 function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, address }: OneUpstream): SomeStep {
-  const lane = laneId(node.name);
+  const hostId = toHostId(node.name);
   const upstream = apiUpstream({ name: survivor, address, port: API_SERVER_PORT });
   const upstreams = membership(upstream === undefined ? [] : [upstream], ({ name }) => name);
   const files = apiProxyFiles({ role: node.role, endpoint: wide.endpoint, upstreams, knowsConditions: true });
-  const written = files.map((file) => ({ file, now: board.read(lane, fileKey(file.path)) }));
+  const written = files.map((file) => ({ file, now: board.read(hostId, fileKey(file.path)) }));
   if (upstream === undefined || !written.every(({ now }) => now?.type === 'file')) return undefined;
   return board.add({
     id: `${node.name}/one-upstream`,
     title: `send API clients only to ${survivor}`,
-    on: { lane },
+    on: { hostId },
     actions: [
       ...written.map(({ file: { path, mode, text }, now }) => goal(fileAction({ path, mode, owner: 'root:root', content: [board.texts.add(text)] }, now))),
       goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
@@ -150,20 +150,20 @@ function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, ad
 interface Forgotten {
   readonly node: string;
   /** The control plane that answers. */
-  readonly lane: LaneId;
+  readonly hostId: HostId;
   readonly needs: readonly DraftNeed[];
 }
 
 /** Frees the pods and volumes of a lost node, and deletes its Node object. If its kubelet still runs, it is not lost, and stays. */
-function planForgetting(board: DraftBoard, { node, lane, needs }: Forgotten): void {
-  const freed = board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: { lane }, needs });
-  board.add({ ...forgetDraft(node), on: { lane }, needs: [...needs, ...after(freed)] });
+function planForgetting(board: DraftBoard, { node, hostId, needs }: Forgotten): void {
+  const freed = board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: { hostId }, needs });
+  board.add({ ...forgetDraft(node), on: { hostId }, needs: [...needs, ...after(freed)] });
 }
 
 /** Without its manifest, the kubelet would not start etcd again. Without space, there would be no copy of the data. */
 function whyNotThere(board: DraftBoard, { name, etcd: { sizeBytes, freeBytes } }: Holder): RecoveryObstacle | undefined {
   const manifest = manifestPath('etcd');
-  if (board.read(laneId(name), fileKey(manifest))?.type !== 'file')
+  if (board.read(toHostId(name), fileKey(manifest))?.type !== 'file')
     return { why: `${name} has the most recent data of etcd, but no ${manifest}`, hint: `put the file back on ${name} from a copy, and run the command again` };
   if (freeBytes >= sizeBytes + SPARE_BYTES) return undefined;
   const [needed, free] = [sizeBytes + SPARE_BYTES, freeBytes].map((bytes) => Math.ceil(bytes / MEBIBYTE));
@@ -186,6 +186,6 @@ function leftToForget(board: DraftBoard, { nodes }: Cluster, dead: ReadonlySet<s
   const [member] = [...dead].filter((name) => members.includes(name));
   if (member !== undefined)
     return { obstacle: { why: 'etcd has a quorum, so there is nothing to recover', hint: `remove the dead node: kubewright node remove --dead ${member}` } };
-  const isBare = (name: string): boolean => members.length === 1 && nodes.some((node) => node.name === name) && hostTraces(board.reading(laneId(name))) === 'none';
+  const isBare = (name: string): boolean => members.length === 1 && nodes.some((node) => node.name === name) && hostTraces(board.reading(toHostId(name))) === 'none';
   return known.filter((name) => !members.includes(name) && (dead.has(name) || isBare(name)));
 }

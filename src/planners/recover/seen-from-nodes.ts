@@ -1,7 +1,7 @@
 import { ownEtcdKey } from '../../facts/keys.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { RecoveryObstacle } from './judge-members.ts';
 
@@ -13,19 +13,19 @@ const MINUTE_SECONDS = 60;
  * Why the cluster still works, although this workstation reaches no API server: a control plane has a leader, or the API proxy of a node still reaches an API server. To recover then
  * would make two clusters of one.
  */
-export function whyServing(board: DraftBoard, lanes: readonly LaneId[]): RecoveryObstacle | undefined {
-  for (const lane of lanes) {
-    const etcd = board.read(lane, ownEtcdKey);
+export function whyServing(board: DraftBoard, hostIds: readonly HostId[]): RecoveryObstacle | undefined {
+  for (const hostId of hostIds) {
+    const etcd = board.read(hostId, ownEtcdKey);
     const served = etcd?.upstreams.find(({ isReady }) => isReady);
     if (served !== undefined)
       return {
-        why: `the cluster still works: ${lane} reaches the API server of ${served.name}`,
+        why: `the cluster still works: ${hostId} reaches the API server of ${served.name}`,
         hint: `make ${served.name} reachable for this workstation, and run kubewright status`,
       };
     if (etcd?.hasLeader === true)
       return {
-        why: `etcd works: the member on ${lane} has a leader. Only the API server does not answer`,
-        hint: `look at the log of the API server on ${lane}: crictl logs $(crictl ps -a -q --name kube-apiserver | head -n 1)`,
+        why: `etcd works: the member on ${hostId} has a leader. Only the API server does not answer`,
+        hint: `look at the log of the API server on ${hostId}: crictl logs $(crictl ps -a -q --name kube-apiserver | head -n 1)`,
       };
   }
   return undefined;
@@ -59,7 +59,7 @@ export function newerThan(survivor: string, unreachable: readonly string[], snap
 /** One line for each control plane. */
 export function memberLines(names: readonly string[], { hosts }: Snapshot): readonly string[] {
   return names.map((name) => {
-    const fact = hosts[name as LaneId];
+    const fact = hosts[name as HostId];
     if (fact?.state !== 'known') return `${name}: cannot be reached`;
     const { ownEtcd } = fact.value;
     if (ownEtcd?.log === undefined) return `${name}: has no data of etcd`;

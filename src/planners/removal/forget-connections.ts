@@ -4,8 +4,8 @@ import { addressOf } from '../changes/departures.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { RemovalSteps } from './remove-node.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode, isControlPlane } from '../deploy/planning.ts';
 import { means } from '../board/step-types.ts';
 
 interface Nodes {
@@ -36,7 +36,7 @@ export function formerServers(board: DraftBoard, removals: readonly Removal[]): 
  * For each control plane that leaves etcd, drafts that the members forget their connections to it. The same goes for those of `former` that left etcd in an interrupted run. An
  * address that gets an API server again needs none of that.
  */
-export function planForgottenConnections({ board }: Scene, { contexts, members }: Nodes, removed: readonly RemovalSteps[], former: readonly FormerServer[]): void {
+export function planForgottenConnections({ board }: Planning, { contexts, members }: Nodes, removed: readonly RemovalSteps[], former: readonly FormerServer[]): void {
   const serving = new Set<string>(contexts.filter(isControlPlane).map(({ node }) => node.address.openFor(node.name)));
   const gone = removed.flatMap(({ removal: { node }, member, forgotten }) => {
     if (member !== undefined && isPlanned(member.step)) return [{ node, address: member.address, needs: after(member.step) }];
@@ -48,7 +48,7 @@ export function planForgottenConnections({ board }: Scene, { contexts, members }
       board.addMeans({
         id: `${context.node.name}/disconnect-${node}`,
         title: `forget connections to ${node}`,
-        on: { lane: laneOfNode(context) },
+        on: { hostId: hostIdOfNode(context) },
         needs,
         actions: [means({ kind: 'connections-forgotten', node, address })],
       });

@@ -7,7 +7,7 @@ import { hostTraces } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
 import type { SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
@@ -108,7 +108,7 @@ const NO_TAKERS: PodTakers = { members: [], labels: [], addons: [] };
  * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
  * plugin yet.
  */
-function planDrain(board: DraftBoard, { node, lane, health }: Removal, needs: readonly DraftNeed[], takers: PodTakers): StepHandle {
+function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: readonly DraftNeed[], takers: PodTakers): StepHandle {
   const unawaited = unawaitedNodes(board, takers.members);
   const labels = after(...takers.labels.filter(isPlanned));
   const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
@@ -117,7 +117,7 @@ function planDrain(board: DraftBoard, { node, lane, health }: Removal, needs: re
   return board.add({
     id: `${node}/drain`,
     title: `drain ${node}`,
-    on: { anyOf: controlPlanesBut(lane) },
+    on: { anyOf: controlPlanesBut(hostId) },
     needs: [...needs, ...first],
     actions: [goal({ kind: 'node-drained', node, ...(health !== 'healthy' && { isCutOff: true }) })],
   });
@@ -131,13 +131,13 @@ function planDrain(board: DraftBoard, { node, lane, health }: Removal, needs: re
 export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalOrder): RemovalSteps {
   const { needs, beforeDrain = needs, takers = NO_TAKERS, notes, saved } = order;
   if (!mayLeave(board, removal, notes)) return { removal };
-  const { node, lane, health, successor } = removal;
-  const others = { anyOf: controlPlanesBut(lane) } as const;
-  const hasMachine = hostTraces(board.reading(lane)) === 'some';
+  const { node, hostId, health, successor } = removal;
+  const others = { anyOf: controlPlanesBut(hostId) } as const;
+  const hasMachine = hostTraces(board.reading(hostId)) === 'some';
   const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, takers) : undefined;
   const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
-  const rejoins = successor !== undefined && lane === laneId(successor);
-  const reset = hasMachine ? planMachineReset(board, { node, lane, needs: [...needs, ...after(drain, member?.step)], rejoins }).step : undefined;
+  const rejoins = successor !== undefined && hostId === toHostId(successor);
+  const reset = hasMachine ? planMachineReset(board, { node, hostId, needs: [...needs, ...after(drain, member?.step)], rejoins }).step : undefined;
   const stopped = [...needs, ...after(member?.step, reset)];
   // A silent kubelet confirms no unmounts either.
   const freed = health === 'healthy' ? undefined : board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped });
@@ -190,14 +190,14 @@ interface MemberOrder {
 }
 
 /** A running member is removed while it still runs. If there are only two, the other one could not agree to the removal alone. */
-function planMember(board: DraftBoard, { node, lane, health }: Removal, { needs, saved, drain, isOrderly }: MemberOrder): LeavingMember | undefined {
+function planMember(board: DraftBoard, { node, hostId, health }: Removal, { needs, saved, drain, isOrderly }: MemberOrder): LeavingMember | undefined {
   const peerURL = parseReported('server', board.read(undefined, peerOf(node)));
   if (peerURL === undefined) return undefined;
   const gates = [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }] as const;
   const retirement: Draft = {
     id: `${node}/retire`,
     title: 'hand over leadership and stop the control plane',
-    on: { lane },
+    on: { hostId },
     needs: [...needs, ...after(drain)],
     gates,
     actions: [goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) })],
@@ -208,7 +208,7 @@ function planMember(board: DraftBoard, { node, lane, health }: Removal, { needs,
   const step = board.add({
     id: `${node}/leave-etcd`,
     title: `remove ${node} from etcd`,
-    on: { anyOf: controlPlanesBut(lane) },
+    on: { anyOf: controlPlanesBut(hostId) },
     needs: [...needs, ...after(saved, retired)],
     gates,
     actions: isOrderly ? [endpoint, member] : [member, endpoint],

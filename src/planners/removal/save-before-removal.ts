@@ -6,8 +6,8 @@ import { after, unrefused } from '../board/step-handle.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import type { QuorumNotes } from './remove-node.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import { means } from '../board/step-types.ts';
 import { etcdWords, lastHealthy } from '../upgrade/save-etcd.ts';
 
@@ -21,22 +21,22 @@ interface Saving {
  * Offers a step that saves etcd before the first member leaves, on a control plane that stays and that kubewright reaches. The next removal replaces the snapshot. If there is no such
  * control plane, the plan says so.
  */
-export function offerSavedEtcd(scene: Scene, controlPlanes: readonly NodeContext[], { removals, notes, prepared }: Saving): SomeStep {
+export function offerSavedEtcd(planning: Planning, controlPlanes: readonly NodeContext[], { removals, notes, prepared }: Saving): SomeStep {
   const leaving = new Set(removals.flatMap(({ node, successor }) => [node, successor]));
   // A machine without a cluster has no etcd, even if a member has the name of its node.
-  const canSave = (context: NodeContext): boolean => !leaving.has(context.node.name) && hostTraces(scene.board.reading(laneOfNode(context))) === 'some';
-  const chosen = lastHealthy(scene, controlPlanes.filter(canSave));
+  const canSave = (context: NodeContext): boolean => !leaving.has(context.node.name) && hostTraces(planning.board.reading(hostIdOfNode(context))) === 'some';
+  const chosen = lastHealthy(planning, controlPlanes.filter(canSave));
   if (chosen === undefined) {
     const members = removals.filter(({ role }) => role === 'control-plane').map(({ node }) => node);
     if (members.length > 0) notes.risks.push(`no other control plane can save etcd before ${members.join(', ')} leaves it. Run kubewright backup first`);
     return undefined;
   }
-  return scene.board.offerMeans({
+  return planning.board.offerMeans({
     id: 'cluster/save-etcd-before-removal',
     title: `save etcd in ${SNAPSHOT_DIR}`,
-    on: { lane: laneOfNode(chosen) },
+    on: { hostId: hostIdOfNode(chosen) },
     // Drains wait for the preparation, so the snapshot must not delay it.
     needs: after(...unrefused([prepared?.get(chosen.node.name)?.machine])),
-    actions: [means({ kind: 'etcd-saved', node: chosen.node.name, name: `before-removal-${etcdWords(scene, chosen)}` })],
+    actions: [means({ kind: 'etcd-saved', node: chosen.node.name, name: `before-removal-${etcdWords(planning, chosen)}` })],
   });
 }

@@ -11,8 +11,8 @@ import type { SomeStep, StepsByNode, StepHandle } from '../board/step-handle.ts'
 import { isPlanned, after } from '../board/step-handle.ts';
 import { goal } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { laneOfMachine, ownServerOf, repairsOf } from './repair-planning.ts';
-import type { RepairScene } from './repair-planning.ts';
+import { hostIdOfMachine, ownServerOf, repairsOf } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 /** The steps after which the endpoint works. */
 interface EndpointSteps {
@@ -27,19 +27,19 @@ const KUBELET = 'kubelet.service';
  * Drafts other servers for kubeconfigs that depend on one other machine. The programs of a control plane use the API server on their own machine, as with kubeadm. All others use
  * the endpoint.
  */
-export function planKubeconfigs(scene: RepairScene, target: EndpointTarget, steps: EndpointSteps): readonly StepHandle[] {
-  const wanted = repairsOf(scene, 'stable-endpoint').flatMap(({ nodes }) => nodes);
-  const files = usedKubeconfigs(scene.view);
+export function planKubeconfigs(planning: RepairPlanning, target: EndpointTarget, steps: EndpointSteps): readonly StepHandle[] {
+  const wanted = repairsOf(planning, 'stable-endpoint').flatMap(({ nodes }) => nodes);
+  const files = usedKubeconfigs(planning.view);
   const planned: StepHandle[] = [];
-  for (const machine of scene.view.machines) {
+  for (const machine of planning.view.machines) {
     const here = files
       .filter((file) => file.machine.name === machine.name && wanted.some(({ node, where }) => node === machine.name && where === whereOf(file)))
-      .filter((file) => !leftToHand(scene, file, target, steps));
+      .filter((file) => !leftToHand(planning, file, target, steps));
     const ofPrograms = here.filter(({ use }) => use !== 'people');
     // Kubeconfigs of people may have credentials that ended long ago. They are changed too, but a failure there blocks nothing else.
-    planFiles(scene, machine, { id: `${machine.name}/people-kubeconfigs`, files: here.filter(({ use }) => use === 'people'), target, steps });
+    planFiles(planning, machine, { id: `${machine.name}/people-kubeconfigs`, files: here.filter(({ use }) => use === 'people'), target, steps });
     if (ofPrograms.length === 0) continue;
-    planned.push(planFiles(scene, machine, { id: `${machine.name}/kubeconfigs`, files: ofPrograms, target, steps }));
+    planned.push(planFiles(planning, machine, { id: `${machine.name}/kubeconfigs`, files: ofPrograms, target, steps }));
   }
   return planned;
 }
@@ -47,7 +47,7 @@ export function planKubeconfigs(scene: RepairScene, target: EndpointTarget, step
 const whereOf = ({ path, view }: UsedKubeconfig): string => `${path}:${view.line}`;
 
 /** Whether a person must change a file, because no other server in it would help, or because its machine gets no proxy. */
-function leftToHand(scene: RepairScene, file: UsedKubeconfig, target: EndpointTarget, { proxies }: EndpointSteps): boolean {
+function leftToHand(planning: RepairPlanning, file: UsedKubeconfig, target: EndpointTarget, { proxies }: EndpointSteps): boolean {
   const { machine, path, view } = file;
   const to = serverOf(file, target);
   const isServed = isNode(machine) || !target.isOurs || leadsBeside(file);
@@ -58,10 +58,10 @@ function leftToHand(scene: RepairScene, file: UsedKubeconfig, target: EndpointTa
     const why = isServed
       ? `${path} on ${machine.name} correctly uses ${to}, but that name means only one control plane there. Make ${to} lead to every API server`
       : `${machine.name} is not a node, so kubewright sets up no proxy there. In ${path}, use an address that leads to every API server`;
-    const codes = repairsOf(scene, 'stable-endpoint').flatMap(({ code, nodes }) =>
+    const codes = repairsOf(planning, 'stable-endpoint').flatMap(({ code, nodes }) =>
       nodes.some(({ node, where }) => node === machine.name && where === whereOf(file)) ? [code] : [],
     );
-    scene.byHand.push(...codes.map((code) => ({ code, steps: [why] })));
+    planning.byHand.push(...codes.map((code) => ({ code, steps: [why] })));
   }
   return true;
 }
@@ -77,12 +77,12 @@ interface PlannedFiles {
   readonly steps: EndpointSteps;
 }
 
-function planFiles({ board }: RepairScene, machine: Machine, { id, files, target, steps }: PlannedFiles): StepHandle {
+function planFiles({ board }: RepairPlanning, machine: Machine, { id, files, target, steps }: PlannedFiles): StepHandle {
   const isOfPeople = files.every(({ use }) => use === 'people');
   return board.add({
     id,
     title: isOfPeople ? 'point the kubeconfigs of users to the endpoint' : 'point kubeconfigs to the endpoint',
-    on: { lane: laneOfMachine(machine) },
+    on: { hostId: hostIdOfMachine(machine) },
     needs: after(...steps.certificates, files.every(leadsBeside) ? undefined : steps.proofs.get(machine.name)),
     actions: files.map((file) => actionOf(file, target)),
   });

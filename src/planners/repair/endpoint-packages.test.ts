@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { RepairAnswer } from './plan-repair.ts';
 import { flawed } from './testing/flaws.ts';
 import { repairOf, secondLook } from './testing/repaired-world.ts';
 
-const W1 = laneId('w-1');
+const W1 = toHostId('w-1');
 const audited = flawed(['endpoint']);
 
 function answerOn(osId: string, osVersion: string): RepairAnswer {

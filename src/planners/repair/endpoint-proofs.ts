@@ -8,8 +8,8 @@ import { after, isPlanned } from '../board/step-handle.ts';
 import { means } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { flagOf, laneOfMachine, notSeen } from './repair-planning.ts';
-import type { RepairScene } from './repair-planning.ts';
+import { flagOf, hostIdOfMachine, notSeen } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 export const NO_AUTHORITY = 'kubewright could not read the CA of the cluster on any control plane';
 
@@ -17,15 +17,15 @@ export const NO_AUTHORITY = 'kubewright could not read the CA of the cluster on 
  * Offers a proof for every machine that will use the endpoint: the endpoint must answer there. Every step that changes something to the endpoint needs this proof, even if an
  * earlier run has already written some of it. `serving`: the steps that make the endpoint work on a machine. If one of them is planned, the proof is planned too.
  */
-export function offerEndpointProofs(scene: RepairScene, { host, port, isOurs }: EndpointTarget, serving: (node: string) => readonly SomeStep[]): StepsByNode {
-  const { board, view } = scene;
-  const authority = authorityText(scene);
+export function offerEndpointProofs(planning: RepairPlanning, { host, port, isOurs }: EndpointTarget, serving: (node: string) => readonly SomeStep[]): StepsByNode {
+  const { board, view } = planning;
+  const authority = authorityText(planning);
   const offer = (machine: Machine): StepHandle => {
     const { name, facts } = machine;
-    const [id, lane] = [`${name}/prove-endpoint`, laneOfMachine(machine)];
-    if (facts === undefined || authority === undefined) return board.refuse(id, lane, facts === undefined ? notSeen(machine) : NO_AUTHORITY);
+    const [id, hostId] = [`${name}/prove-endpoint`, hostIdOfMachine(machine)];
+    if (facts === undefined || authority === undefined) return board.refuse(id, hostId, facts === undefined ? notSeen(machine) : NO_AUTHORITY);
     const actions = [means({ kind: 'endpoint-answers', host, port, authority: board.texts.add(authority) })];
-    const draft: Draft = { id, title: `verify that ${host} answers on the machine`, on: { lane }, needs: after(...serving(name)), actions };
+    const draft: Draft = { id, title: `verify that ${host} answers on the machine`, on: { hostId }, needs: after(...serving(name)), actions };
     // If this plan starts to serve the name, programs may already use it. So the proof is always planned then.
     return serving(name).some(isPlanned) ? board.addMeans(draft) : board.offerMeans(draft);
   };
@@ -34,12 +34,12 @@ export function offerEndpointProofs(scene: RepairScene, { host, port, isOurs }: 
 }
 
 /** Reads the CA from any control plane. They all have the same one, which the audit proves. */
-export function authorityText({ board, view }: RepairScene): Reported<'certificates'> | undefined {
+export function authorityText({ board, view }: RepairPlanning): Reported<'certificates'> | undefined {
   for (const machine of view.controlPlanes) {
     const path = flagOf(machine, 'kube-apiserver', 'client-ca-file');
     if (path === undefined) continue;
     board.look({ probe: 'file', path, text: true });
-    const file = board.read(laneOfMachine(machine), fileKey(path));
+    const file = board.read(hostIdOfMachine(machine), fileKey(path));
     const certificates = file?.type === 'file' ? parseReported('certificates', file.text) : undefined;
     if (certificates !== undefined) return certificates;
   }

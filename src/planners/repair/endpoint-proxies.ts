@@ -17,8 +17,8 @@ import { hostsText, recorderFile } from '../files/system.ts';
 import { goal } from '../board/step-types.ts';
 import { NO_AUTHORITY, authorityText } from './endpoint-proofs.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { apiPort, laneOfMachine, notSeen } from './repair-planning.ts';
-import type { RepairScene } from './repair-planning.ts';
+import { apiPort, hostIdOfMachine, notSeen } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 const HOSTS_FILE = '/etc/hosts';
 const PACKAGES = ['haproxy', 'openssl'];
@@ -32,29 +32,29 @@ const managerKey = platformKey('keeps its packages by', ({ platform }): PackageM
 /**
  * Drafts the API proxy of kubewright's own clusters on every node. The endpoint's name then means the machine itself, and the proxy forwards to every control plane that answers.
  */
-export function planEndpointProxies(scene: RepairScene, target: EndpointTarget, certificates: readonly SomeStep[]): StepsByNode {
-  const { board } = scene;
-  const authority = authorityText(scene);
+export function planEndpointProxies(planning: RepairPlanning, target: EndpointTarget, certificates: readonly SomeStep[]): StepsByNode {
+  const { board } = planning;
+  const authority = authorityText(planning);
   const plan = (machine: Machine): StepHandle => {
-    const why = obstacleOn(scene, machine, authority);
-    const [id, lane] = [`${machine.name}/endpoint`, laneOfMachine(machine)];
-    const manager = board.read(lane, managerKey);
-    if (why !== undefined || authority === undefined) return board.refuse(id, lane, why ?? NO_AUTHORITY);
-    if (manager === undefined || manager === 'none') return board.refuse(id, lane, NO_MANAGER);
-    const actions = proxyActions(scene, machine, { target, authority, manager });
-    return board.add({ id, title: `set up an API proxy for ${target.host}`, on: { lane }, needs: after(...certificates), actions });
+    const why = obstacleOn(planning, machine, authority);
+    const [id, hostId] = [`${machine.name}/endpoint`, hostIdOfMachine(machine)];
+    const manager = board.read(hostId, managerKey);
+    if (why !== undefined || authority === undefined) return board.refuse(id, hostId, why ?? NO_AUTHORITY);
+    if (manager === undefined || manager === 'none') return board.refuse(id, hostId, NO_MANAGER);
+    const actions = proxyActions(planning, machine, { target, authority, manager });
+    return board.add({ id, title: `set up an API proxy for ${target.host}`, on: { hostId }, needs: after(...certificates), actions });
   };
-  return new Map(scene.view.machines.filter(isNode).map((machine) => [machine.name, plan(machine)]));
+  return new Map(planning.view.machines.filter(isNode).map((machine) => [machine.name, plan(machine)]));
 }
 
 /** Returns why no proxy can be set up there. All probes are requested first, so that planning for bare machines finds them. */
-function obstacleOn({ board }: RepairScene, machine: Machine, authority: Reported<'certificates'> | undefined): string | undefined {
-  const lane = laneOfMachine(machine);
+function obstacleOn({ board }: RepairPlanning, machine: Machine, authority: Reported<'certificates'> | undefined): string | undefined {
+  const hostId = hostIdOfMachine(machine);
   for (const path of [HOSTS_FILE, API_PROXY_CA]) board.look({ probe: 'file', path, text: true });
   for (const name of PACKAGES) board.look({ probe: 'package', name });
   board.look({ probe: 'unit', unit: API_PROXY_UNIT }, ...[recorderFile.path, ...API_PROXY_INPUTS].map((path) => ({ probe: 'file', path, text: true }) as const));
-  const hosts = board.read(lane, fileKey(HOSTS_FILE));
-  if (machine.facts === undefined || hosts === undefined || board.read(lane, managerKey) === undefined) return notSeen(machine);
+  const hosts = board.read(hostId, fileKey(HOSTS_FILE));
+  if (machine.facts === undefined || hosts === undefined || board.read(hostId, managerKey) === undefined) return notSeen(machine);
   if (authority === undefined) return NO_AUTHORITY;
   if (machine.isControlPlane && upstreamOf(machine) === undefined) return NO_UPSTREAM;
   if (hosts.type !== 'file' || hosts.text === undefined) return `kubewright could not read ${HOSTS_FILE}, which it only edits and never replaces`;
@@ -70,18 +70,18 @@ interface ProxyWanted {
   readonly authority: Reported<'certificates'>;
 }
 
-function proxyActions(scene: RepairScene, machine: Machine, { target, authority, manager }: ProxyWanted): readonly Planned<Action>[] {
-  const { board } = scene;
-  const lane = laneOfMachine(machine);
+function proxyActions(planning: RepairPlanning, machine: Machine, { target, authority, manager }: ProxyWanted): readonly Planned<Action>[] {
+  const { board } = planning;
+  const hostId = hostIdOfMachine(machine);
   const write = ({ path, mode, text }: NodeFile): Planned<Action> =>
-    goal(fileAction({ path, mode, owner: 'root:root', content: board.texts.contentOf(text) }, board.read(lane, fileKey(path))));
-  const hosts = board.read(lane, fileKey(HOSTS_FILE));
+    goal(fileAction({ path, mode, owner: 'root:root', content: board.texts.contentOf(text) }, board.read(hostId, fileKey(path))));
+  const hosts = board.read(hostId, fileKey(HOSTS_FILE));
   const now = hosts?.type === 'file' ? hosts : undefined;
   return [
     goal({ kind: 'packages', manager, names: PACKAGES, keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] }),
     write(recorderFile),
     write({ path: API_PROXY_CA, mode: '644', text: authority }),
-    ...apiProxyFiles(proxyOf(scene, machine, target)).map(write),
+    ...apiProxyFiles(proxyOf(planning, machine, target)).map(write),
     goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
     write({ path: HOSTS_FILE, mode: now?.mode ?? '644', text: hostsText(now?.text ?? '', target) }),
   ];
@@ -91,7 +91,7 @@ function upstreamOf(machine: Machine): ApiUpstream | undefined {
   return apiUpstream({ name: machine.name, address: apiServerAddress(machine), port: apiPort(machine) });
 }
 
-function proxyOf({ view }: RepairScene, machine: Machine, endpoint: EndpointTarget): ApiProxy {
+function proxyOf({ view }: RepairPlanning, machine: Machine, endpoint: EndpointTarget): ApiProxy {
   const upstreams = view.controlPlanes.flatMap((each) => upstreamOf(each) ?? []);
   return { role: machine.isControlPlane ? 'control-plane' : 'worker', endpoint, upstreams: membership(upstreams, ({ name }) => name) };
 }

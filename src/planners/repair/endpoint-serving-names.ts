@@ -16,8 +16,8 @@ import { nodeText } from '../documents/shared-text.ts';
 import { goal } from '../board/step-types.ts';
 import type { Gate } from '../board/step-types.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
-import { apiPort, flagOf, laneOfMachine, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-planning.ts';
-import type { RepairScene } from './repair-planning.ts';
+import { apiPort, flagOf, hostIdOfMachine, notSeen, ownServerOf, repairsOf, servingMachines } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 const servingNamesStep = (node: string): string => `${node}/serving-certificate`;
 
@@ -30,43 +30,43 @@ interface ServingFiles {
 }
 
 /** Drafts the new name in the certificate of every API server, one control plane after another. Nothing may use the name before these steps. */
-export function planServingNames(scene: RepairScene, { host }: EndpointTarget, before: readonly StepHandle[]): readonly SomeStep[] {
-  const turns = new Turns(scene.board, { needs: after(...before) });
-  return scene.view.controlPlanes.map((machine) => planOne(scene, machine, host, turns));
+export function planServingNames(planning: RepairPlanning, { host }: EndpointTarget, before: readonly StepHandle[]): readonly SomeStep[] {
+  const turns = new Turns(planning.board, { needs: after(...before) });
+  return planning.view.controlPlanes.map((machine) => planOne(planning, machine, host, turns));
 }
 
-function planOne(scene: RepairScene, machine: Machine, host: string, turns: Turns): SomeStep {
-  const { board } = scene;
-  const lane = laneOfMachine(machine);
+function planOne(planning: RepairPlanning, machine: Machine, host: string, turns: Turns): SomeStep {
+  const { board } = planning;
+  const hostId = hostIdOfMachine(machine);
   const files = servingFiles(machine);
-  if (files === undefined) return refused(scene, machine, machine.facts === undefined ? notSeen(machine) : 'the certificate of its API server could not be checked');
+  if (files === undefined) return refused(planning, machine, machine.facts === undefined ? notSeen(machine) : 'the certificate of its API server could not be checked');
   board.look({ probe: 'certificate', path: files.certificate }, { probe: 'file', path: files.certificate, text: false });
-  const now = board.read(lane, certificateKey(files.certificate));
-  const file = board.read(lane, fileKey(files.certificate));
-  if (now === undefined || file?.type !== 'file') return refused(scene, machine, `${files.certificate} could not be read`);
+  const now = board.read(hostId, certificateKey(files.certificate));
+  const file = board.read(hostId, fileKey(files.certificate));
+  if (now === undefined || file?.type !== 'file') return refused(planning, machine, `${files.certificate} could not be read`);
   if (now.includes(host)) return undefined;
   const shared = board.read(undefined, configMapEntryKey(KUBEADM.configMap, KUBEADM.key));
   const { state, why } = sharedDocumentOf(KUBEADM, shared);
   // This check comes first, because a text that cannot be read may also contain a credential.
-  if (shared === undefined || state !== 'read') return leaveUnreadable(scene, machine, why);
+  if (shared === undefined || state !== 'read') return leaveUnreadable(planning, machine, why);
   // The input for kubeadm is part of the plan, which is shown and written to the journal.
-  if (holdsCredential(shared)) return leaveCredential(scene, machine, host);
+  if (holdsCredential(shared)) return leaveCredential(planning, machine, host);
   const config = kubeadmConfig(shared, machine, [...now, host]);
-  if (config === undefined) return leaveUnreadable(scene, machine, 'it is not a ClusterConfiguration with an apiVersion');
-  if (!hasAuthorityKey(machine, files)) return leaveWithoutKey(scene, machine, files, host);
+  if (config === undefined) return leaveUnreadable(planning, machine, 'it is not a ClusterConfiguration with an apiVersion');
+  if (!hasAuthorityKey(machine, files)) return leaveWithoutKey(planning, machine, files, host);
   return turns.add({
     id: servingNamesStep(machine.name),
     title: `add ${host} to the certificate of the API server`,
-    on: { lane },
-    gates: othersServe(scene, machine),
+    on: { hostId },
+    gates: othersServe(planning, machine),
     // Uses the machine's own address, because the API server may not listen on loopback.
     actions: [goal({ kind: 'serving-names', names: [host], ...files, was: file.sha256, config: board.texts.add(config), shownAt: ownServerOf(machine).replace('https://', '') })],
   });
 }
 
 /** The API server does not restart, but a wrong certificate would make it useless. */
-function othersServe(scene: RepairScene, { name }: Machine): readonly Gate[] {
-  const all = servingMachines(scene);
+function othersServe(planning: RepairPlanning, { name }: Machine): readonly Gate[] {
+  const all = servingMachines(planning);
   const own = all.find(({ node }) => node === name);
   return own === undefined ? [] : otherServerGates({ own, others: all.filter((other) => other !== own), gateDeadlineMs: TURN_DEADLINE_MS });
 }
@@ -105,33 +105,33 @@ function kubeadmConfig(shared: Foreign, machine: Machine, names: readonly string
   return [init, { ...cluster, certificatesDir: SERVING_WORK_DIR, apiServer: { ...cluster.apiServer, certSANs } }].map(nodeText).join('---\n');
 }
 
-function refused({ board }: RepairScene, machine: Machine, why: string): StepHandle {
-  return board.refuse(servingNamesStep(machine.name), laneOfMachine(machine), why);
+function refused({ board }: RepairPlanning, machine: Machine, why: string): StepHandle {
+  return board.refuse(servingNamesStep(machine.name), hostIdOfMachine(machine), why);
 }
 
 const SHARED = `${KUBEADM.key} of ConfigMap ${KUBEADM.configMap}`;
 
-function leaveCredential(scene: RepairScene, machine: Machine, host: string): StepHandle {
-  return leave(scene, machine, `${SHARED} contains a password, a token or a key, which kubewright writes into no plan or journal`, [
+function leaveCredential(planning: RepairPlanning, machine: Machine, host: string): StepHandle {
+  return leave(planning, machine, `${SHARED} contains a password, a token or a key, which kubewright writes into no plan or journal`, [
     `on ${machine.name}, add ${host} to the names of the API server's certificate (kubeadm init phase certs apiserver), or remove the credential`,
   ]);
 }
 
-function leaveUnreadable(scene: RepairScene, machine: Machine, why: string): StepHandle {
-  return leave(scene, machine, `${SHARED}, from which kubeadm makes the certificate of the API server, cannot be read: ${why}`, [
+function leaveUnreadable(planning: RepairPlanning, machine: Machine, why: string): StepHandle {
+  return leave(planning, machine, `${SHARED}, from which kubeadm makes the certificate of the API server, cannot be read: ${why}`, [
     'kubectl -n kube-system edit configmap kubeadm-config: make it one ClusterConfiguration that kubeadm reads',
   ]);
 }
 
-function leaveWithoutKey(scene: RepairScene, machine: Machine, { certificate, authorityKey }: ServingFiles, host: string): StepHandle {
-  return leave(scene, machine, `${machine.name} has no ${authorityKey}, which must sign the certificate of its API server`, [
+function leaveWithoutKey(planning: RepairPlanning, machine: Machine, { certificate, authorityKey }: ServingFiles, host: string): StepHandle {
+  return leave(planning, machine, `${machine.name} has no ${authorityKey}, which must sign the certificate of its API server`, [
     `copy it from a control plane that has it, or sign a certificate for ${host} and save it as ${certificate}`,
   ]);
 }
 
 /** Leaves the change to a person, with the reason, under the finding that needs the name. */
-function leave(scene: RepairScene, machine: Machine, why: string, steps: readonly string[]): StepHandle {
-  const [repair] = repairsOf(scene, 'stable-endpoint');
-  if (repair !== undefined) scene.byHand.push({ code: repair.code, steps: [why, ...steps, 'then run the command again'] });
-  return refused(scene, machine, why);
+function leave(planning: RepairPlanning, machine: Machine, why: string, steps: readonly string[]): StepHandle {
+  const [repair] = repairsOf(planning, 'stable-endpoint');
+  if (repair !== undefined) planning.byHand.push({ code: repair.code, steps: [why, ...steps, 'then run the command again'] });
+  return refused(planning, machine, why);
 }

@@ -5,7 +5,7 @@ import { seenMachines } from '../../rules/audit/evidence/machine.ts';
 import { isUnanswered, whomServerNames } from '../../rules/audit/evidence/servers.ts';
 import { KUBEADM, sharedValueAt } from '../../rules/audit/evidence/shared-documents.ts';
 import type { EndpointHost } from '../files/system.ts';
-import type { RepairScene } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 /** The API address that all machines will use. */
 export interface EndpointTarget {
@@ -24,7 +24,7 @@ const API_PORT = 6443;
  * Returns the cluster's endpoint if that does not name a single machine. Otherwise returns a name of kubewright that each machine serves for itself. The result depends only on
  * shared state.
  */
-export function endpointTarget({ view }: Pick<RepairScene, 'view'>): EndpointTarget {
+export function endpointTarget({ view }: Pick<RepairPlanning, 'view'>): EndpointTarget {
   const endpoint = sharedValueAt(view, KUBEADM, 'controlPlaneEndpoint')?.value ?? '';
   const host = parseReported('host', hostOfServer(endpoint));
   if (host !== undefined && whomServerNames(view, endpoint).kind === 'anyone') {
@@ -40,7 +40,7 @@ export function endpointTarget({ view }: Pick<RepairScene, 'view'>): EndpointTar
  * Returns why the endpoint that the cluster already names must not be used: it is known to lead nowhere. Undefined if no problem is known. A later proof on each machine shows
  * whether it answers.
  */
-export function leadsNowhere({ view }: Pick<RepairScene, 'view'>, { host, isOurs }: EndpointTarget): string | undefined {
+export function leadsNowhere({ view }: Pick<RepairPlanning, 'view'>, { host, isOurs }: EndpointTarget): string | undefined {
   if (isOurs) return undefined;
   const lost = isAddress(host) ? [] : seenMachines(view).filter(({ facts }) => facts.names[host]?.length === 0);
   if (lost.length > 0) return `${host} does not resolve on ${lost.map(({ name }) => name).join(', ')}`;

@@ -13,7 +13,7 @@ import { afterRepair, secondLook, viewOf } from './testing/repaired-world.ts';
 
 /** Findings of one code that offer a repair. */
 const automatic = (audited: AuditSnapshot, code: string): readonly Finding[] =>
-  auditRules.filter((rule) => rule.code === code && rule.isMended === true).flatMap((rule) => rule.check(viewOf(audited)).findings.filter(({ repair }) => repair !== undefined));
+  auditRules.filter((rule) => rule.code === code && rule.isRepaired === true).flatMap((rule) => rule.check(viewOf(audited)).findings.filter(({ repair }) => repair !== undefined));
 
 /** Its pods restart once. Nobody can predict where the scheduler puts them, so they stay where they are here. */
 const IS_UP_TO_THE_SCHEDULER = 'coredns-on-one-node';
@@ -34,5 +34,5 @@ it.each(cases)('%s: is mended by itself, without a person, and then found no mor
 
 it('holds a case of every rule whose findings are mended', () => {
   const shown = new Set(cases.map(([, , code]) => code));
-  expect(auditRules.filter(({ code, isMended }) => isMended === true && !shown.has(code)).map(({ code }) => code)).toEqual([]);
+  expect(auditRules.filter(({ code, isRepaired }) => isRepaired === true && !shown.has(code)).map(({ code }) => code)).toEqual([]);
 });

@@ -11,7 +11,7 @@ const INJECTED = `10.88.210.12 weight 1\n  server ${MARK} 192.0.2.66:6443`;
 function writtenForOthers(node: string, change: (draft: SnapshotDraft) => void): string {
   const audited = changed(flawed(['endpoint', 'advertise']), change);
   const { plan } = repairOf(audited, secondLook(audited));
-  const steps = plan.steps.filter(({ on: place }) => !('lane' in place) || place.lane !== node);
+  const steps = plan.steps.filter(({ on: place }) => !('hostId' in place) || place.hostId !== node);
   expect(steps.length).toBeGreaterThan(0);
   const shown = JSON.stringify(steps);
   return [shown, ...Object.entries(plan.texts).flatMap(([digest, text]) => (shown.includes(digest) ? [text] : []))].join('\n');

@@ -108,7 +108,7 @@ function seenWith(honest: AuditSnapshot, lies: Lies): AuditSnapshot {
 type Planner = (audited: AuditSnapshot) => DeployPlan;
 const planner: Planner = (audited) => repairOf(audited).plan;
 
-const isElsewhere = ({ on }: DeployStep): boolean => !('lane' in on) || on.lane !== LIAR;
+const isElsewhere = ({ on }: DeployStep): boolean => !('hostId' in on) || on.hostId !== LIAR;
 
 /** Changes on other machines that the plan lacks if the worker tells the truth. The plan may do less, because it leaves out steps that rely on the worker. */
 function newElsewhere(plan: Planner, honest: AuditSnapshot, lies: Lies): readonly string[] {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { changed, cluster } from '../../rules/testing/audit-changes.ts';
 import type { RepairAnswer } from './plan-repair.ts';
 import { poweredOff, refusingLogin, withoutApi } from './testing/away.ts';
@@ -93,7 +93,7 @@ describe('a host that refuses SSH', () => {
 
   it('only at the second look: nothing is planned there by what the first has seen', () => {
     const seen = secondLook(EVERYTHING);
-    const answer = repairOf(EVERYTHING, { ...seen, hosts: { ...seen.hosts, [laneId('cp-2')]: { state: 'unreachable', why: 'it refuses the login' } } });
+    const answer = repairOf(EVERYTHING, { ...seen, hosts: { ...seen.hosts, [toHostId('cp-2')]: { state: 'unreachable', why: 'it refuses the login' } } });
     expect(ids(answer).filter((id) => id.startsWith('cp-2/') && !id.includes('prove'))).toEqual([]);
     expect(refusedIds(answer)).toEqual(expect.arrayContaining(['cp-2/kube-apiserver', 'cp-2/serving-certificate', ...LED]));
     expect(ids(answer)).toEqual(expect.arrayContaining(['shared/kubeadm-config', 'cp-3/kube-apiserver']));

@@ -100,8 +100,8 @@ describe('shared places that hold the endpoint already, whose name the workers r
     const answer = repairOf(audited, {
       ...seen,
       hosts: Object.fromEntries(
-        Object.entries(seen.hosts).map(([lane, fact]) => [
-          lane,
+        Object.entries(seen.hosts).map(([hostId, fact]) => [
+          hostId,
           fact.state === 'known' ? known({ ...fact.value, files: { ...fact.value.files, '/etc/hosts': { type: 'absent' } } }) : fact,
         ]),
       ),

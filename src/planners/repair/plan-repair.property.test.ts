@@ -32,7 +32,7 @@ const anyFlawed: Arbitrary<Described> = fc.record({
 });
 const auditOf = ({ names, ...counts }: Described): AuditSnapshot => flawed(names, counts);
 
-const mendable = (audited: AuditSnapshot): readonly string[] => findingsOf(audited).flatMap(({ code, repair }) => (repair === undefined ? [] : [code]));
+const repairable = (audited: AuditSnapshot): readonly string[] => findingsOf(audited).flatMap(({ code, repair }) => (repair === undefined ? [] : [code]));
 
 /** Texts that the plan puts into shared state. */
 function sharedTexts({ steps }: DeployPlan): readonly string[] {
@@ -60,8 +60,8 @@ const rules = {
     fc.property(anyFlawed, (described) => {
       const audited = auditOf(described);
       const after = afterRepair(audited, plan(audited));
-      expect(mendable(audited)).not.toEqual([]);
-      expect(mendable(after.audited)).toEqual([]);
+      expect(repairable(audited)).not.toEqual([]);
+      expect(repairable(after.audited)).toEqual([]);
       expect(repairOf(after.audited, after.snapshot).plan.steps.map(({ id }) => id)).toEqual([]);
     }),
   "no machine's value is put into shared state": (plan: Planner) =>

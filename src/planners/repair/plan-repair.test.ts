@@ -115,7 +115,7 @@ describe('a machine that cannot be seen', () => {
     const { plan, refused } = repairOf(without(flawed(['advertise']), 'cp-2'));
     expect(ids(plan)).toEqual(['shared/kubeadm-config', 'cp-1/prove-api', 'cp-3/kube-apiserver']);
     expect(refused).toEqual([
-      { id: 'cp-2/kube-apiserver', lane: 'cp-2', why: 'the machine could not be checked (no answer), so it may also have the problem shared-advertise-address' },
+      { id: 'cp-2/kube-apiserver', hostId: 'cp-2', why: 'the machine could not be checked (no answer), so it may also have the problem shared-advertise-address' },
     ]);
   });
 

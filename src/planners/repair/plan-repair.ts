@@ -10,8 +10,8 @@ import type { RefusedStep } from '../board/draft-board.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { planLeftovers } from './leftovers.ts';
 import { planManifests } from './manifests.ts';
-import type { ByHand, RepairScene } from './repair-planning.ts';
-import { laneOfMachine } from './repair-planning.ts';
+import type { ByHand, RepairPlanning } from './repair-planning.ts';
+import { hostIdOfMachine } from './repair-planning.ts';
 import { planSharedValues } from './shared-values.ts';
 import { planStableEndpoint } from './stable-endpoint.ts';
 
@@ -56,15 +56,15 @@ function refuseAll(findings: readonly Finding[], snapshot: Snapshot, why: string
 
 /** The probes that the planner needs on every machine. It finds them by planning for machines without any software. */
 export function repairProbes({ findings, view }: Omit<RepairInput, 'snapshot'>): readonly ProbeRequest[] {
-  return draftRepair({ findings, view, snapshot: bareSnapshot(view.machines.map(laneOfMachine)) }).board.probes();
+  return draftRepair({ findings, view, snapshot: bareSnapshot(view.machines.map(hostIdOfMachine)) }).board.probes();
 }
 
-function draftRepair({ findings, view, snapshot }: RepairInput): RepairScene {
-  const scene: RepairScene = { board: new DraftBoard(snapshot), view, findings, byHand: [] };
-  const shared = planSharedValues(scene);
-  planStableEndpoint(scene, planManifests(scene, shared));
-  planLeftovers(scene);
-  return scene;
+function draftRepair({ findings, view, snapshot }: RepairInput): RepairPlanning {
+  const planning: RepairPlanning = { board: new DraftBoard(snapshot), view, findings, byHand: [] };
+  const shared = planSharedValues(planning);
+  planStableEndpoint(planning, planManifests(planning, shared));
+  planLeftovers(planning);
+  return planning;
 }
 
 function handwork(findings: readonly Finding[]): readonly ByHand[] {

@@ -9,8 +9,8 @@ import type { Machine } from '../../rules/audit/evidence/machine.ts';
 import { componentOn, apiServerAddress } from '../../rules/audit/evidence/machine.ts';
 import type { Finding } from '../../rules/finding.ts';
 import type { Repair } from '../../rules/repair.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import type { ServingNode } from '../board/disruption-guard.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 
@@ -21,7 +21,7 @@ export interface ByHand {
 }
 
 /** Context that all planners of repairs share. */
-export interface RepairScene {
+export interface RepairPlanning {
   readonly board: DraftBoard;
   /** The audit's observation, with the places of files on each machine. */
   readonly view: AuditView;
@@ -32,7 +32,7 @@ export interface RepairScene {
 export type RepairOf<K extends Repair['kind']> = Extract<Repair, { readonly kind: K }>;
 
 /** Repairs of one kind, with the codes of their findings. */
-export function repairsOf<K extends Repair['kind']>({ findings }: Pick<RepairScene, 'findings'>, kind: K): readonly (RepairOf<K> & { readonly code: string })[] {
+export function repairsOf<K extends Repair['kind']>({ findings }: Pick<RepairPlanning, 'findings'>, kind: K): readonly (RepairOf<K> & { readonly code: string })[] {
   return findings.flatMap(({ code, repair }) => (repair !== undefined && isOf(repair, kind) ? [{ ...repair, code }] : []));
 }
 
@@ -40,7 +40,7 @@ function isOf<K extends Repair['kind']>(repair: Repair, kind: K): repair is Repa
   return repair.kind === kind;
 }
 
-export const laneOfMachine = ({ name }: Pick<Machine, 'name'>): LaneId => laneId(name);
+export const hostIdOfMachine = ({ name }: Pick<Machine, 'name'>): HostId => toHostId(name);
 
 /** Explains that a machine could not be observed, so nothing is planned there. */
 export function notSeen({ unseen }: Pick<Machine, 'unseen'>): string {
@@ -58,7 +58,7 @@ export function ownServerOf(machine: Machine): string {
 }
 
 /** The control planes, for `Turns`. Repairs restart no etcd member. */
-export function servingMachines({ view }: RepairScene): readonly ServingNode[] {
+export function servingMachines({ view }: RepairPlanning): readonly ServingNode[] {
   return view.controlPlanes.map((machine) => ({ node: machine.name, server: parseReported('server', ownServerOf(machine)) }));
 }
 

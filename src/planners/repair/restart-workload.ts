@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { goal } from '../board/step-types.ts';
-import type { RepairScene } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 
 const ROLLOUT_SECONDS = 300;
 
@@ -24,7 +24,7 @@ export function restartOfWorkload(workload: string, digest: string): readonly Pl
  * Returns why the pods of a workload cannot all restart now. Those of a DaemonSet restart one after another. A pod on a node that is not Ready never ends, and the others wait for
  * it. So kubewright changes nothing that only half of the nodes would read.
  */
-export function rolloutObstacle({ view }: Pick<RepairScene, 'view'>, workload: string): string | undefined {
+export function rolloutObstacle({ view }: Pick<RepairPlanning, 'view'>, workload: string): string | undefined {
   const away = Object.values(view.cluster?.nodes ?? {}).filter(({ isReady }) => !isReady);
   if (away.length === 0 || !workload.includes('/DaemonSet/')) return undefined;
   const names = away.map(({ name }) => name).join(', ');

@@ -7,7 +7,7 @@ import { passForeign } from '../../rules/audit/pass-foreign.ts';
 import type { SharedPlace } from '../../rules/repair.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
-import type { ByHand, RepairScene } from './repair-planning.ts';
+import type { ByHand, RepairPlanning } from './repair-planning.ts';
 import { restartDigest, restartOfWorkload, rolloutObstacle } from './restart-workload.ts';
 
 type Entry = Pick<SharedPlace, 'configMap' | 'key'>;
@@ -36,18 +36,18 @@ interface Change extends Entry {
 }
 
 /** Drafts a change of shared state through any control plane. Entries are read as the earlier steps leave them. A step changes each entry only once. */
-export function planSharedEdit(scene: RepairScene, { id, title, needs = [], edits, restarts }: SharedStep): SomeStep {
-  const { board } = scene;
+export function planSharedEdit(planning: RepairPlanning, { id, title, needs = [], edits, restarts }: SharedStep): SomeStep {
+  const { board } = planning;
   const entries = new Map(edits.map(({ configMap, key }) => [`${configMap} ${key}`, { configMap, key }] as const));
   const changes = [...entries.values()].flatMap((entry) =>
     changeOf(
-      scene,
+      planning,
       entry,
       edits.filter(({ configMap, key }) => configMap === entry.configMap && key === entry.key),
     ),
   );
   if (changes.length === 0) return undefined;
-  const obstacle = restarts === undefined ? undefined : rolloutObstacle(scene, restarts);
+  const obstacle = restarts === undefined ? undefined : rolloutObstacle(planning, restarts);
   if (obstacle !== undefined) return board.refuse(id, undefined, obstacle);
   const digest = restartDigest(changes.map(({ text }) => text));
   const due = restarts === undefined ? {} : { restartDue: { workload: restarts, digest } };
@@ -56,7 +56,7 @@ export function planSharedEdit(scene: RepairScene, { id, title, needs = [], edit
 }
 
 /** Applies all edits of one entry. If the flag table does not allow the result in shared state, a person gets instructions with the reason. */
-function changeOf({ board, view, byHand }: RepairScene, entry: Entry, edits: readonly EntryEdit[]): readonly Change[] {
+function changeOf({ board, view, byHand }: RepairPlanning, entry: Entry, edits: readonly EntryEdit[]): readonly Change[] {
   const was = board.read(undefined, configMapEntryKey(entry.configMap, entry.key));
   const { text, made } = edited(was, edits);
   byHand.push(...edits.filter((edit) => !made.includes(edit)).flatMap((edit) => edit.byHand));

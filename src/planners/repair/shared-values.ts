@@ -2,7 +2,7 @@ import type { SharedPlace } from '../../rules/repair.ts';
 import { KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { repairsOf } from './repair-planning.ts';
-import type { ByHand, RepairScene } from './repair-planning.ts';
+import type { ByHand, RepairPlanning } from './repair-planning.ts';
 import { planSharedEdit } from './shared-edit.ts';
 import type { EntryEdit } from './shared-edit.ts';
 import { withList, withValue, withoutPaths } from './yaml-edit.ts';
@@ -16,16 +16,16 @@ interface WantedValue {
 }
 
 /** Drafts changes of shared state, before any machine changes. So a node that joins or is upgraded in the meantime gets no value of another machine. Returns the step for kubeadm-config. */
-export function planSharedValues(scene: RepairScene): SomeStep {
-  const wanted = wantedValues(scene);
+export function planSharedValues(planning: RepairPlanning): SomeStep {
+  const wanted = wantedValues(planning);
   const of = ({ configMap }: { readonly configMap: string }) => wanted.filter(({ place }) => place.configMap === configMap);
-  const ofKubeadm = planSharedEdit(scene, {
+  const ofKubeadm = planSharedEdit(planning, {
     id: 'shared/kubeadm-config',
     title: 'remove values of one machine from kubeadm-config',
-    edits: [...editsOf(of(KUBEADM)), ...etcdEndpoints(scene)],
+    edits: [...editsOf(of(KUBEADM)), ...etcdEndpoints(planning)],
   });
-  planSharedEdit(scene, { id: 'shared/kubelet-config', title: 'remove values of one machine from kubelet-config', edits: editsOf(of(KUBELET)) });
-  planSharedEdit(scene, {
+  planSharedEdit(planning, { id: 'shared/kubelet-config', title: 'remove values of one machine from kubelet-config', edits: editsOf(of(KUBELET)) });
+  planSharedEdit(planning, {
     id: 'shared/kube-proxy',
     title: 'remove values of one machine from the configuration of kube-proxy',
     edits: editsOf(of(KUBE_PROXY)),
@@ -34,9 +34,9 @@ export function planSharedValues(scene: RepairScene): SomeStep {
   return ofKubeadm;
 }
 
-function wantedValues(scene: RepairScene): readonly WantedValue[] {
-  const flags = repairsOf(scene, 'own-flag').flatMap(({ code, shared }) => shared.map((place) => ({ code, place: argumentOf(place), to: undefined })));
-  const values = repairsOf(scene, 'shared-value').flatMap(({ code, shared, to }) => shared.map((place) => ({ code, place, to })));
+function wantedValues(planning: RepairPlanning): readonly WantedValue[] {
+  const flags = repairsOf(planning, 'own-flag').flatMap(({ code, shared }) => shared.map((place) => ({ code, place: argumentOf(place), to: undefined })));
+  const values = repairsOf(planning, 'shared-value').flatMap(({ code, shared, to }) => shared.map((place) => ({ code, place, to })));
   return [...flags, ...values];
 }
 
@@ -67,8 +67,8 @@ function handwork({ code, place: { configMap, key, path, value }, to }: WantedVa
 }
 
 /** Sets the list of external etcd members that a control plane gets when it joins. */
-function etcdEndpoints(scene: RepairScene): readonly EntryEdit[] {
-  return repairsOf(scene, 'etcd-servers').flatMap(({ code, shared, servers }) => {
+function etcdEndpoints(planning: RepairPlanning): readonly EntryEdit[] {
+  return repairsOf(planning, 'etcd-servers').flatMap(({ code, shared, servers }) => {
     const [first] = shared;
     if (first === undefined) return [];
     const path = first.path.replace(/\.\d+$/, '');

@@ -9,7 +9,7 @@ import { planServingNames } from './endpoint-serving-names.ts';
 import { endpointTarget, leadsNowhere } from './endpoint-target.ts';
 import type { EndpointTarget } from './endpoint-target.ts';
 import { repairsOf } from './repair-planning.ts';
-import type { RepairScene } from './repair-planning.ts';
+import type { RepairPlanning } from './repair-planning.ts';
 import { planSharedEdit } from './shared-edit.ts';
 import type { EntryEdit } from './shared-edit.ts';
 import { withValue } from './yaml-edit.ts';
@@ -19,27 +19,27 @@ import { withValue } from './yaml-edit.ts';
  * start, and each machine proves that the endpoint answers there. kube-proxy and the files on machines follow. Settings for machines that join change last, so shared state never
  * names an address that nobody serves. If a step is refused, those that rely on it are refused too. `before`: steps that restart API servers.
  */
-export function planStableEndpoint(scene: RepairScene, before: readonly StepHandle[]): void {
-  if (repairsOf(scene, 'stable-endpoint').length === 0) return;
-  const target = endpointTarget(scene);
-  const why = leadsNowhere(scene, target);
-  if (why !== undefined) return leaveToHand(scene, target, why);
-  const certificates = planServingNames(scene, target, before);
-  const proxies: StepsByNode = target.isOurs ? planEndpointProxies(scene, target, certificates) : new Map();
-  const proofs = offerEndpointProofs(scene, target, (node) => [...certificates, proxies.get(node)]);
-  const ofAllNodes = scene.view.machines.filter(isNode).map(({ name }) => proofs.get(name));
-  if (![...proxies.values()].some(isPlanned)) sayUnchanged(scene, target);
-  const edits = sharedEdits(scene, target);
+export function planStableEndpoint(planning: RepairPlanning, before: readonly StepHandle[]): void {
+  if (repairsOf(planning, 'stable-endpoint').length === 0) return;
+  const target = endpointTarget(planning);
+  const why = leadsNowhere(planning, target);
+  if (why !== undefined) return leaveToHand(planning, target, why);
+  const certificates = planServingNames(planning, target, before);
+  const proxies: StepsByNode = target.isOurs ? planEndpointProxies(planning, target, certificates) : new Map();
+  const proofs = offerEndpointProofs(planning, target, (node) => [...certificates, proxies.get(node)]);
+  const ofAllNodes = planning.view.machines.filter(isNode).map(({ name }) => proofs.get(name));
+  if (![...proxies.values()].some(isPlanned)) sayUnchanged(planning, target);
+  const edits = sharedEdits(planning, target);
   const isOfProxy = ({ configMap }: EntryEdit): boolean => configMap === KUBE_PROXY_KUBECONFIG.configMap;
-  const kubeProxy = planSharedEdit(scene, {
+  const kubeProxy = planSharedEdit(planning, {
     id: 'shared/kube-proxy-endpoint',
     title: `point kube-proxy to ${target.host}`,
     needs: after(...ofAllNodes),
     edits: edits.filter(isOfProxy),
     restarts: KUBE_PROXY_WORKLOAD,
   });
-  const files = planKubeconfigs(scene, target, { certificates, proxies, proofs });
-  planSharedEdit(scene, {
+  const files = planKubeconfigs(planning, target, { certificates, proxies, proofs });
+  planSharedEdit(planning, {
     id: 'shared/endpoint',
     title: `point joining machines to ${target.host}`,
     needs: after(...ofAllNodes, ...files, kubeProxy),
@@ -47,24 +47,24 @@ export function planStableEndpoint(scene: RepairScene, before: readonly StepHand
   });
 }
 
-function leaveToHand(scene: RepairScene, { host, server }: EndpointTarget, why: string): void {
-  const codes = [...new Set(repairsOf(scene, 'stable-endpoint').map(({ code }) => code))];
+function leaveToHand(planning: RepairPlanning, { host, server }: EndpointTarget, why: string): void {
+  const codes = [...new Set(repairsOf(planning, 'stable-endpoint').map(({ code }) => code))];
   const steps = [
     `${why}, but the cluster has the controlPlaneEndpoint ${host}. kubewright points nothing to it`,
     `make ${server} lead to every API server, on every machine`,
     'then run the command again',
   ];
-  scene.byHand.push(...codes.map((code) => ({ code, steps })));
+  planning.byHand.push(...codes.map((code) => ({ code, steps })));
 }
 
 /** Reports places that have the right value and still lead to one machine. No new text fixes that, only a change of the server behind the name. */
-function sayUnchanged(scene: RepairScene, target: EndpointTarget): void {
-  for (const { code, shared } of repairsOf(scene, 'stable-endpoint')) {
+function sayUnchanged(planning: RepairPlanning, target: EndpointTarget): void {
+  for (const { code, shared } of repairsOf(planning, 'stable-endpoint')) {
     const same = shared.filter(({ configMap, value }) => value === targetIn(configMap, target));
     const steps = same.map(
       ({ configMap, key, path }) => `${path} in ${key} of ConfigMap ${configMap} is correctly ${targetIn(configMap, target)}, but that name means only one control plane`,
     );
-    if (steps.length > 0) scene.byHand.push({ code, steps: [...steps, `make ${target.server} lead to every API server, on every machine`] });
+    if (steps.length > 0) planning.byHand.push({ code, steps: [...steps, `make ${target.server} lead to every API server, on every machine`] });
   }
 }
 
@@ -74,8 +74,8 @@ function targetIn(configMap: string, { server }: EndpointTarget): string {
 }
 
 /** Edits of the places in shared state that lead to one machine. */
-function sharedEdits(scene: RepairScene, target: EndpointTarget): readonly EntryEdit[] {
-  return repairsOf(scene, 'stable-endpoint').flatMap(({ code, shared }) =>
+function sharedEdits(planning: RepairPlanning, target: EndpointTarget): readonly EntryEdit[] {
+  return repairsOf(planning, 'stable-endpoint').flatMap(({ code, shared }) =>
     shared.map(({ configMap, key, path }) => {
       const value = targetIn(configMap, target);
       const [namespace = '', name = ''] = configMap.split('/');

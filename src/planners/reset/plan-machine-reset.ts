@@ -3,8 +3,8 @@ import type { Action } from '../../actions/action.ts';
 import { fileKey, ledgerKey } from '../../facts/keys.ts';
 import { hasRemains, isBegun } from '../../facts/ledger/ledger-facts.ts';
 import type { LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
-import { laneId } from '../../plan/plan.ts';
-import type { LaneId, Planned } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { HostId, Planned } from '../../plan/plan.ts';
 import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
 import { isPlanned } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -20,7 +20,7 @@ const NOTHING: Pick<WhatGoes, 'stays' | 'others'> = { stays: [], others: [] };
 interface FormerNode {
   readonly node: string;
   /** Its machine, if that is listed under another name. */
-  readonly lane?: LaneId;
+  readonly hostId?: HostId;
   readonly needs?: readonly DraftNeed[];
   /** The machine joins again in the same plan. Later steps are planned for its state after the reset. */
   readonly rejoins?: boolean;
@@ -32,41 +32,41 @@ interface MachineReset extends Pick<WhatGoes, 'stays' | 'others'> {
 }
 
 /** Drafts the step that gives a machine back in the state that its ledger describes. */
-export function planMachineReset(board: DraftBoard, { node, lane = laneId(node), needs = [], rejoins = false }: FormerNode): MachineReset {
+export function planMachineReset(board: DraftBoard, { node, hostId = toHostId(node), needs = [], rejoins = false }: FormerNode): MachineReset {
   const id = `${node}/reset`;
-  const ledger = board.read(lane, ledgerKey);
-  if (ledger === undefined) return { ...NOTHING, step: board.refuse(id, lane, 'the machine could not be checked') };
+  const ledger = board.read(hostId, ledgerKey);
+  if (ledger === undefined) return { ...NOTHING, step: board.refuse(id, hostId, 'the machine could not be checked') };
   if (!hasRemains(ledger)) return NOTHING;
-  if (isHostsFileUnseen(board, lane, ledger))
-    return { ...NOTHING, step: board.refuse(id, lane, `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`) };
+  if (isHostsFileUnseen(board, hostId, ledger))
+    return { ...NOTHING, step: board.refuse(id, hostId, `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`) };
   const { items: all, stays, keeps, others } = decideWhatGoes(ledger);
   // Only the digest is known of a file that is restored. This file is edited again later, so its text must be known.
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
   const closed = goal({ kind: 'ledger-closed', stays, keeps });
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
-    return { stays, others: [], step: board.add({ id, title: 'remove uploaded files', on: { lane }, needs, actions: [closed] }) };
+    return { stays, others: [], step: board.add({ id, title: 'remove uploaded files', on: { hostId }, needs, actions: [closed] }) };
   }
-  const hostsText = textWithoutEndpoint(board, lane);
+  const hostsText = textWithoutEndpoint(board, hostId);
   const step = board.add({
     id,
     title: 'remove the cluster from the machine',
-    on: { lane },
+    on: { hostId },
     needs,
     actions: [
       goal({ kind: 'node-stopped', units: unitsOf(ledger), items, others }),
       networkGoal(ledger),
       goal({ kind: 'given-back', items }),
-      ...hostsActions(board, lane, { isEdited: editedHosts(ledger) || rejoins }),
+      ...hostsActions(board, hostId, { isEdited: editedHosts(ledger) || rejoins }),
       closed,
     ],
   });
-  if (rejoins && isPlanned(step)) board.foretell(lane, (host) => hostAfterReset(host, { items, ledger, hostsText }));
+  if (rejoins && isPlanned(step)) board.predict(hostId, (host) => hostAfterReset(host, { items, ledger, hostsText }));
   return { stays, others, step };
 }
 
-function textWithoutEndpoint(board: DraftBoard, lane: LaneId): string | undefined {
-  const hosts = board.read(lane, fileKey(HOSTS_FILE));
+function textWithoutEndpoint(board: DraftBoard, hostId: HostId): string | undefined {
+  const hosts = board.read(hostId, fileKey(HOSTS_FILE));
   return hosts?.type === 'file' && hosts.text !== undefined ? withoutEndpoint(hosts.text) : undefined;
 }
 
@@ -90,14 +90,14 @@ function namesOf({ items }: LedgerFacts, what: 'links' | 'chains' | 'tables', wh
 
 const editedHosts = ({ items }: LedgerFacts): boolean => items.some((item) => item.path === HOSTS_FILE && isEdited(item));
 
-function isHostsFileUnseen(board: DraftBoard, lane: LaneId, ledger: LedgerFacts): boolean {
-  const now = board.read(lane, fileKey(HOSTS_FILE));
+function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFacts): boolean {
+  const now = board.read(hostId, fileKey(HOSTS_FILE));
   return editedHosts(ledger) && (now === undefined || (now.type === 'file' && now.text === undefined));
 }
 
 /** If others have changed the file since, it is edited: only the endpoint's line is removed. */
-function hostsActions(board: DraftBoard, lane: LaneId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
-  const now = board.read(lane, fileKey(HOSTS_FILE));
+function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
+  const now = board.read(hostId, fileKey(HOSTS_FILE));
   if (!isOurs || now?.type !== 'file' || now.text === undefined) return [];
   return [goal(fileAction({ path: HOSTS_FILE, mode: now.mode, owner: now.owner, content: board.texts.contentOf(withoutEndpoint(now.text)) }, now))];
 }

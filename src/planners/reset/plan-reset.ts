@@ -1,13 +1,13 @@
 import type { Cluster } from '../../model/cluster.ts';
 import { isShared } from '../../facts/decisions/authority-votes.ts';
-import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { joinProbes } from '../../facts/join-state.ts';
 import { ledgerKey } from '../../facts/keys.ts';
 import { isBegun } from '../../facts/ledger/ledger-facts.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import type { RefusedStep } from '../board/draft-board.ts';
 import { HOSTS_FILE } from '../files/system.ts';
@@ -57,13 +57,13 @@ export const resetProbes: readonly ProbeRequest[] = [
 /** Plans the removal of a whole cluster from its machines. Each returns to the state that its ledger describes. Machines do not wait for each other. Pure. */
 export function planReset({ cluster, desired, snapshot }: ResetInput): ResetAnswer {
   const board = new DraftBoard(snapshot);
-  const caOf = (node: string): OwnAuthority | undefined => authorityOf(board.reading(laneId(node)));
+  const caOf = (node: string): OwnAuthority | undefined => authorityOf(board.reading(toHostId(node)));
   const whyNot = cluster.nodes.flatMap(({ name }) => {
-    const why = whyNotOurs(board.reading(laneId(name)), cluster.wide);
+    const why = whyNotOurs(board.reading(toHostId(name)), cluster.wide);
     return why === undefined ? [] : [{ node: name, why }];
   });
   // Compares with the CA of the control planes, because a worker's CA says nothing about the others.
-  const { trusted } = compareAuthorities(snapshot.hosts, controlPlaneLanes(cluster.nodes));
+  const { trusted } = compareAuthorities(snapshot.hosts, controlPlaneIds(cluster.nodes));
   const others = otherAuthorities([...trusted, ...cluster.nodes.map(({ name }) => name)], caOf);
   const notOurs = [...whyNot, ...others];
   // This comes before the steps, because they change the facts on the board.
@@ -91,12 +91,12 @@ function byNode<T extends { readonly name: string }>(all: readonly T[], of: (one
 /** The endpoint's line or the ledger proves to which cluster a machine belongs. The CA of such a machine proves others with the same CA. */
 function unprovenOf(board: DraftBoard, { nodes, wide }: Cluster, caOf: (node: string) => OwnAuthority | undefined): readonly string[] {
   const names = nodes.map(({ name }) => name).filter((name) => isLedgerBegun(board, name));
-  const proven = names.filter((name) => isNamedBy(board.reading(laneId(name)), wide));
+  const proven = names.filter((name) => isNamedBy(board.reading(toHostId(name)), wide));
   const authorities = new Set(proven.flatMap((name) => [...(caOf(name) ?? [])]));
   return names.filter((name) => !proven.includes(name) && !isShared(caOf(name) ?? new Set(), authorities));
 }
 
 function isLedgerBegun(board: DraftBoard, node: string): boolean {
-  const ledger = board.read(laneId(node), ledgerKey);
+  const ledger = board.read(toHostId(node), ledgerKey);
   return ledger !== undefined && isBegun(ledger);
 }

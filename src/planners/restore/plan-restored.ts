@@ -6,14 +6,14 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode, peerURLOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode, peerURLOf } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { Restoration } from './restoration.ts';
 import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from './restoration.ts';
 
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
-export function restoreActions({ release }: Scene, { node }: NodeContext, restoration: Restoration): readonly Planned<Action>[] {
+export function restoreActions({ release }: Planning, { node }: NodeContext, restoration: Restoration): readonly Planned<Action>[] {
   const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults } = restoration;
   return [
     ...keyFiles.map((file) => means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) })),
@@ -26,14 +26,14 @@ export function restoreActions({ release }: Scene, { node }: NodeContext, restor
 }
 
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
-export function planRestored({ board }: Scene, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
+export function planRestored({ board }: Planning, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
   for (const context of contexts) {
     // If the machine cannot be reached, no step is reported as left out.
-    if (board.read(laneOfNode(context), fileKey(RESTORE_MARK))?.type !== 'file') continue;
+    if (board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type !== 'file') continue;
     board.add({
       id: `${context.node.name}/restored`,
       title: 'finish the restore',
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       needs: after(...settled),
       actions: [goal({ kind: 'absent', path: RESTORE_MARK, because: 'the backup is restored', secret: false })],
     });

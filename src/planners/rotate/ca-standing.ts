@@ -8,7 +8,7 @@ import type { FactKey } from '../../plan/fact.ts';
 import { known } from '../../plan/fact.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { API_PROXY_CA } from '../files/api-proxy.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
 import { obstacle } from './rotation-obstacle.ts';
 import { wholeCluster } from './whole-cluster.ts';
@@ -41,7 +41,7 @@ export function caStandings(board: DraftBoard, cluster: Cluster): { readonly sta
   const keyless = contexts.map((context) => ({ context, file: missingKey(board, context) })).find(({ file }) => file !== undefined);
   if (keyless !== undefined)
     return obstacle(`${keyless.context.node.name} has no ${keyless.file}. kubewright replaces only CAs whose keys are on every control plane`, EXTERNAL_HINT);
-  const members = contexts.map((context): Member => ({ context, held: board.read(laneOfNode(context), heldKey) ?? NOTHING_HELD }));
+  const members = contexts.map((context): Member => ({ context, held: board.read(hostIdOfNode(context), heldKey) ?? NOTHING_HELD }));
   return standingsOf(members);
 }
 
@@ -56,7 +56,7 @@ const heldKey: FactKey<View, HeldCas> = {
 
 function missingKey(board: DraftBoard, context: NodeContext): string | undefined {
   if (context.node.role === 'worker') return undefined;
-  return CA_FILES.map((name) => `${PKI_DIR}/${name}.key`).find((path) => board.read(laneOfNode(context), fileKey(path))?.type !== 'file');
+  return CA_FILES.map((name) => `${PKI_DIR}/${name}.key`).find((path) => board.read(hostIdOfNode(context), fileKey(path))?.type !== 'file');
 }
 
 /** Judges all nodes against the same two CAs. Any other certificate in a file is not from kubewright. */

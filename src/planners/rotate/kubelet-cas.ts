@@ -7,13 +7,13 @@ import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
 
 /** Whether the cluster signs the serving certificate of the kubelet. Other kubelets sign their own. */
 const hasServingKey = platformKey('the kubelet has a serving certificate of the cluster', ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE] !== undefined);
 
-export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean => board.read(laneOfNode(context), hasServingKey) === true;
+export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean => board.read(hostIdOfNode(context), hasServingKey) === true;
 
 interface KubeletWish {
   readonly kubelets: readonly NodeContext[];
@@ -24,7 +24,7 @@ interface KubeletWish {
 export function planKubeletCertificates(board: DraftBoard, { kubelets, before }: KubeletWish): readonly StepHandle[] {
   return kubelets.map((context) => {
     const { name, address } = context.node;
-    const lane = laneOfNode(context);
+    const hostId = hostIdOfNode(context);
     const slot = (what: string, shown: string): Slot<'text'> => ({
       slot: slotId(`kubelet-${what}/${name}`),
       type: 'text',
@@ -36,7 +36,7 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
     const key = board.addMeans({
       id: `${name}/kubelet-key`,
       title: 'make a new key for the kubelet',
-      on: { lane },
+      on: { hostId },
       needs: after(...before),
       actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
     });
@@ -54,7 +54,7 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
     return board.addMeans({
       id: `${name}/kubelet-certificate`,
       title: 'start the kubelet with new certificates',
-      on: { lane },
+      on: { hostId },
       needs: after(signature),
       actions: [means({ kind: 'kubelet-cas', node: name, state: 'issued', certificates, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA } })],
     });

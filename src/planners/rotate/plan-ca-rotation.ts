@@ -13,7 +13,7 @@ import { after } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
-import { laneOfNode, servingNodes } from '../deploy/planning.ts';
+import { hostIdOfNode, servingNodes } from '../deploy/planning.ts';
 import { componentsToRestart, renewalProofs } from '../settings/plan-certificate-renewal.ts';
 import { servingProof } from '../settings/plan-components.ts';
 import type { DeployPlan, Draft } from '../board/step-types.ts';
@@ -63,14 +63,14 @@ export function planCaRotation({ cluster, desired, snapshot, apiClients, onlyPre
   const found = caStandings(board, cluster);
   if ('obstacle' in found) return found;
   const { standings } = found;
-  const scene: RotationScene = { board, standings, apiClients };
-  const trusting = planTrust(scene);
-  const issued = onlyPrepares ? [] : planIssue(scene, trusting);
-  if (!onlyPrepares) planEnd(scene, issued.length > 0 || isPast(scene, [LAST_STATE]) ? issued : [casProof(board, standings, { state: 'issued', before: [] })]);
+  const planning: RotationPlanning = { board, standings, apiClients };
+  const trusting = planTrust(planning);
+  const issued = onlyPrepares ? [] : planIssue(planning, trusting);
+  if (!onlyPrepares) planEnd(planning, issued.length > 0 || isPast(planning, [LAST_STATE]) ? issued : [casProof(board, standings, { state: 'issued', before: [] })]);
   return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew) };
 }
 
-interface RotationScene {
+interface RotationPlanning {
   readonly board: DraftBoard;
   readonly standings: readonly CaStanding[];
   readonly apiClients: readonly string[];
@@ -79,21 +79,22 @@ interface RotationScene {
 const isControlPlane = ({ context }: CaStanding): boolean => context.node.role === 'control-plane';
 const needs = (states: readonly TrustState[], again: TrustState) => (each: CaStanding) => states.includes(each.state) || (each.state === again && each.isRestarting);
 /** Whether this round or a later one has changed anything. */
-const isPast = ({ standings }: RotationScene, states: readonly TrustState[]): boolean => standings.some(({ state }) => states.includes(state));
+const isPast = ({ standings }: RotationPlanning, states: readonly TrustState[]): boolean => standings.some(({ state }) => states.includes(state));
 
 /** First round. Programs that read the CA only once restart at its end, because the next round shows them certificates of the new CA. */
-function planTrust(scene: RotationScene): readonly StepHandle[] {
-  const { board, standings, apiClients } = scene;
+function planTrust(planning: RotationPlanning): readonly StepHandle[] {
+  const { board, standings, apiClients } = planning;
   const late = standings.filter(needs(['old'], 'both'));
-  if (late.length === 0 && (isPast(scene, ['issued', 'new']) || standings.some(({ isKubeletIssued }) => isKubeletIssued) || standings.every(({ hasLogin }) => hasLogin))) return [];
-  const before = late.length === 0 ? [] : planNewCas(scene);
-  const trusting = planRound(scene, { round: 'both', nodes: late, before });
-  const published = planPublished(scene, 'cluster/new-ca-published', { isLast: false, before: trusting });
+  if (late.length === 0 && (isPast(planning, ['issued', 'new']) || standings.some(({ isKubeletIssued }) => isKubeletIssued) || standings.every(({ hasLogin }) => hasLogin)))
+    return [];
+  const before = late.length === 0 ? [] : planNewCas(planning);
+  const trusting = planRound(planning, { round: 'both', nodes: late, before });
+  const published = planPublished(planning, 'cluster/new-ca-published', { isLast: false, before: trusting });
   const updated = standings.map(({ context }) =>
     board.addMeans({
       id: `${context.node.name}/pods-trust-new-ca`,
       title: 'wait until pods have the new CA',
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       needs: after(published),
       actions: [means({ kind: 'pod-cas', node: context.node.name })],
     }),
@@ -103,19 +104,19 @@ function planTrust(scene: RotationScene): readonly StepHandle[] {
     title: 'restart programs that read the CA only once',
     on: { anyOf: CONTROL_PLANES },
     needs: after(published),
-    actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: oldCaOf(scene) })],
+    actions: [means({ kind: 'api-clients-restarted', workloads: apiClients, digest: oldCaOf(planning) })],
   };
   const restarted = apiClients.length > 0 ? [board.addMeans(restart)] : [];
-  return planLogins(scene, casProof(board, standings, { state: 'both', before: [...updated, ...restarted] }));
+  return planLogins(planning, casProof(board, standings, { state: 'both', before: [...updated, ...restarted] }));
 }
 
 /** The last steps of the first round. They show that it has ended. */
-function planLogins({ board, standings }: RotationScene, before: StepHandle): readonly StepHandle[] {
+function planLogins({ board, standings }: RotationPlanning, before: StepHandle): readonly StepHandle[] {
   return standings.filter(isControlPlane).map(({ context }) =>
     board.addMeans({
       id: `${context.node.name}/admin-login`,
       title: 'issue admin.conf with the new CA',
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       needs: after(before),
       actions: [means({ kind: 'admin-login', node: context.node.name })],
     }),
@@ -123,21 +124,21 @@ function planLogins({ board, standings }: RotationScene, before: StepHandle): re
 }
 
 /** The same in every run until the CAs are replaced. */
-const oldCaOf = ({ standings }: RotationScene): string => `CA after ${standings[0]?.old ?? ''}`;
+const oldCaOf = ({ standings }: RotationPlanning): string => `CA after ${standings[0]?.old ?? ''}`;
 
 const secretWords = (file: string): string => `${file.endsWith('.key') ? 'key' : 'certificate'} of the new CA ${file}`;
 const slotOf = (file: string): Slot<'text'> => ({ slot: slotId(`new-ca/${file}`), type: 'text', secret: file.endsWith('.key'), shown: secretWords(file) });
 const NEW_FILES = CA_FILES.flatMap((name) => [`${name}.crt`, `${name}.key`]);
 
 /** The new CAs are stored on one control plane first. If a run dies before it has sent them to others, the next one finds them there. */
-function planNewCas({ board, standings }: RotationScene): readonly StepHandle[] {
+function planNewCas({ board, standings }: RotationPlanning): readonly StepHandle[] {
   const controlPlanes = standings.filter(isControlPlane);
   const holder = controlPlanes.find(({ hasNew }) => hasNew) ?? controlPlanes[0];
   if (holder === undefined) return [];
   const step = board.addMeans({
     id: 'cluster/new-ca',
     title: holder.hasNew ? 'read the new CAs' : 'make new CAs',
-    on: { lane: laneOfNode(holder.context) },
+    on: { hostId: hostIdOfNode(holder.context) },
     actions: [means({ kind: 'new-cas' }), means({ kind: 'read-files', title: 'the new CAs', files: NEW_FILES.map((file) => ({ path: newCaFile(file), slot: slotOf(file) })) })],
   });
   return [step];
@@ -150,11 +151,11 @@ interface RoundWish {
 }
 
 /** Drafts a round: control planes one after another while the others serve, then all workers. Returns the steps that the rest must wait for. */
-function planRound({ board, standings }: RotationScene, { round, nodes, before }: RoundWish): readonly StepHandle[] {
+function planRound({ board, standings }: RotationPlanning, { round, nodes, before }: RoundWish): readonly StepHandle[] {
   const { id, title } = ROUNDS[round];
   const controlPlanes = standings.filter(isControlPlane).map(({ context }) => context);
   const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanes) });
-  const draftOn = (context: NodeContext, actions: Draft['actions']): Draft => ({ id: `${context.node.name}/${id}`, title, on: { lane: laneOfNode(context) }, actions });
+  const draftOn = (context: NodeContext, actions: Draft['actions']): Draft => ({ id: `${context.node.name}/${id}`, title, on: { hostId: hostIdOfNode(context) }, actions });
   for (const { context } of nodes.filter(isControlPlane)) turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
   const workers = round === 'issued' ? [] : nodes.filter((each) => !isControlPlane(each));
   const given = round === 'both' ? slotOf('ca.crt') : undefined;
@@ -175,36 +176,36 @@ function kubeletAction({ node }: NodeContext, state: Round, given?: Slot<'text'>
 }
 
 /** Second round. Kubelets come after all control planes, so that any control plane can sign for them. */
-function planIssue(scene: RotationScene, before: readonly StepHandle[]): readonly StepHandle[] {
-  const { board, standings } = scene;
+function planIssue(planning: RotationPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
+  const { board, standings } = planning;
   const controlPlanes = standings.filter((each) => isControlPlane(each) && needs(['old', 'both'], 'issued')(each));
   const kubelets = standings.filter(({ isKubeletIssued, state }) => !isKubeletIssued && state !== LAST_STATE);
   if (controlPlanes.length + kubelets.length === 0) return before;
-  const issued = planRound(scene, { round: 'issued', nodes: controlPlanes, before });
+  const issued = planRound(planning, { round: 'issued', nodes: controlPlanes, before });
   const steps = planKubeletCertificates(board, { kubelets: kubelets.map(({ context }) => context), before: issued });
   return [casProof(board, standings, { state: 'issued', before: [...issued, ...steps] })];
 }
 
 /** Third round. */
-function planEnd(scene: RotationScene, before: readonly StepHandle[]): void {
-  const { board, standings } = scene;
+function planEnd(planning: RotationPlanning, before: readonly StepHandle[]): void {
+  const { board, standings } = planning;
   const late = standings.filter(needs(['old', 'both', 'issued'], LAST_STATE));
-  const forgotten = planRound(scene, { round: LAST_STATE, nodes: late, before });
-  const published = planPublished(scene, 'cluster/old-ca-gone', { isLast: true, before: forgotten });
+  const forgotten = planRound(planning, { round: LAST_STATE, nodes: late, before });
+  const published = planPublished(planning, 'cluster/old-ca-gone', { isLast: true, before: forgotten });
   const proven = casProof(board, standings, { state: LAST_STATE, before: [published] });
   for (const { context } of standings) {
     const { name } = context.node;
     board.addMeans({
       id: `${name}/ca-rotation-ended`,
       title: 'remove the files of the rotation',
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       needs: after(proven),
       actions: [means({ kind: 'ca-rotation-ended', node: name })],
     });
   }
 }
 
-function planPublished({ board }: RotationScene, id: string, { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] }): StepHandle {
+function planPublished({ board }: RotationPlanning, id: string, { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] }): StepHandle {
   return board.addMeans({
     id,
     title: isLast ? 'remove the old CAs from the cluster' : 'publish the new CA in the cluster',

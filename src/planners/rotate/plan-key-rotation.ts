@@ -4,7 +4,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import type { Slot } from '../../plan/plan.ts';
-import { laneId, slotId } from '../../plan/plan.ts';
+import { toHostId, slotId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { after } from '../board/step-handle.ts';
 import type { StepHandle } from '../board/step-handle.ts';
@@ -59,7 +59,7 @@ function draftRounds(board: DraftBoard, { held, rotation }: Rotatable): void {
     if (keys.length === 1) before = planSecrets(board, next, before);
     const action = { kind: 'encryption-keys', path: ENCRYPTION_CONFIG, keys, ...(isFirst && { given: { name: next, slot } }) } as const;
     const needs = after(before, key);
-    const written = names.map((name) => board.add({ id: `${name}/${id}`, title, on: { lane: laneId(name) }, needs, actions: [goal(action)] }));
+    const written = names.map((name) => board.add({ id: `${name}/${id}`, title, on: { hostId: toHostId(name) }, needs, actions: [goal(action)] }));
     before = planProof(board, `cluster/${id}`, { names, keys: [keys], needs: written });
   }
 }
@@ -93,7 +93,7 @@ function planNewKey(board: DraftBoard, { slot, next, holder }: NewKey, before: S
   return board.addMeans({
     id: 'cluster/new-key',
     title: holder === undefined ? 'make a new key' : 'read the new key',
-    on: holder === undefined ? { anyOf: CONTROL_PLANES } : { lane: laneId(holder) },
+    on: holder === undefined ? { anyOf: CONTROL_PLANES } : { hostId: toHostId(holder) },
     needs: after(before),
     actions: [means({ kind: 'encryption-secret', key: next, slot, ...(holder !== undefined && { from: ENCRYPTION_CONFIG }) })],
   });

@@ -12,7 +12,7 @@ import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { laneOfNode, servingNodes, apiServerOf } from '../deploy/planning.ts';
+import { hostIdOfNode, servingNodes, apiServerOf } from '../deploy/planning.ts';
 import { componentsToRestart } from '../settings/plan-certificate-renewal.ts';
 import { podsProof, servingProof } from '../settings/plan-components.ts';
 import type { DeployPlan } from '../board/step-types.ts';
@@ -57,7 +57,7 @@ const ROUNDS: Readonly<Record<SaKeyGoal, { readonly id: string; readonly title: 
 const slotOf = (file: string, shown: string, secret: boolean): Slot<'text'> => ({ slot: slotId(`new-sa-key/${file}`), type: 'text', secret, shown });
 const NEXT = { key: slotOf('key', 'new key for service account tokens', true), publicKey: slotOf('pub', 'its public half', false) };
 
-interface KeyScene {
+interface KeyPlanning {
   readonly board: DraftBoard;
   readonly standings: readonly SaKeyStanding[];
   readonly nodes: readonly NodeContext[];
@@ -81,10 +81,10 @@ export function planSaKeyRotation({ cluster, desired, snapshot, apiClients, unti
   if ('obstacle' in held) return held;
   const { standings } = held;
   const restartsClients = standings.some(({ extendsTokens }) => extendsTokens);
-  const scene: KeyScene = { board, standings, nodes, apiClients: restartsClients ? apiClients : [], until };
-  const accepted = planRound(scene, 'both', planNewKey(scene));
-  const signing = until === 'both' ? accepted : planControllers(scene, planRound(scene, 'signing', accepted));
-  if (until === 'new') planEnd(scene, planTokens(scene, signing));
+  const planning: KeyPlanning = { board, standings, nodes, apiClients: restartsClients ? apiClients : [], until };
+  const accepted = planRound(planning, 'both', planNewKey(planning));
+  const signing = until === 'both' ? accepted : planControllers(planning, planRound(planning, 'signing', accepted));
+  if (until === 'new') planEnd(planning, planTokens(planning, signing));
   return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew), restartsClients };
 }
 
@@ -95,14 +95,14 @@ const isAt =
 const EARLIER: Readonly<Record<SaKeyGoal, readonly SaKeyState[]>> = { both: ['old'], signing: ['old', 'both'], new: ['old', 'both', 'signing'] };
 
 /** Control planes that this round must change. */
-const lateFor = ({ standings }: KeyScene, round: SaKeyGoal): readonly SaKeyStanding[] =>
+const lateFor = ({ standings }: KeyPlanning, round: SaKeyGoal): readonly SaKeyStanding[] =>
   standings.filter((each) => isAt(...EARLIER[round])(each) || (each.state === round && each.isRestarting));
 
 /** The new key is stored on one control plane first. If a run dies before it has sent it to others, the next one finds it there. */
-function planNewKey(scene: KeyScene): readonly StepHandle[] {
-  const { board, standings, until } = scene;
+function planNewKey(planning: KeyPlanning): readonly StepHandle[] {
+  const { board, standings, until } = planning;
   const holder = standings.find(({ hasNew }) => hasNew) ?? standings[0];
-  if (holder === undefined || lateFor(scene, until).length === 0) return [];
+  if (holder === undefined || lateFor(planning, until).length === 0) return [];
   const files = [
     { path: NEW_SA_KEY, slot: NEXT.key },
     { path: NEW_SA_PUBLIC_KEY, slot: NEXT.publicKey },
@@ -110,29 +110,29 @@ function planNewKey(scene: KeyScene): readonly StepHandle[] {
   const step = board.addMeans({
     id: 'cluster/new-sa-key',
     title: holder.hasNew ? 'read the new key' : 'make a new key',
-    on: { lane: laneOfNode(holder.context) },
+    on: { hostId: hostIdOfNode(holder.context) },
     actions: [means({ kind: 'new-sa-key' }), means({ kind: 'read-files', title: 'the new key', files })],
   });
   return [step];
 }
 
 /** Changes the control planes that are late, and checks all of them. Returns the steps that the next round needs. */
-function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly StepHandle[]): readonly StepHandle[] {
-  const { board, standings, until } = scene;
-  const late = lateFor(scene, round);
+function planRound(planning: KeyPlanning, round: SaKeyGoal, before: readonly StepHandle[]): readonly StepHandle[] {
+  const { board, standings, until } = planning;
+  const late = lateFor(planning, round);
   // An earlier run may have died right before the check. If it has started the next round, it had checked this one.
   const isPast = standings.some((each) => !isAt(round, ...EARLIER[round])(each));
   const isDone = isPast || (until === round && standings.every(({ hasOldControllers }) => !hasOldControllers));
   if (late.length === 0 && isDone && round !== 'new') return before;
   const { id, title, proof, check } = ROUNDS[round];
-  const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanesOf(scene)) });
+  const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanesOf(planning)) });
   for (const { context, old } of late) {
     const texts = { both: [...old, NEXT.publicKey], signing: [NEXT.publicKey, ...old], new: [NEXT.publicKey] }[round];
-    const health = healthIn(scene, context, 'kube-apiserver');
+    const health = healthIn(planning, context, 'kube-apiserver');
     turns.addMeans({
       id: `${context.node.name}/${id}`,
       title,
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       actions: [
         means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }),
         servingProof(context),
@@ -145,14 +145,14 @@ function planRound(scene: KeyScene, round: SaKeyGoal, before: readonly StepHandl
     title: check,
     on: { anyOf: CONTROL_PLANES },
     // A control plane that joined after an interruption has the new key only in `sa.pub`, and there it comes first only in the later rounds.
-    actions: [means({ kind: 'sa-keys-proven', state: round, apiServers: controlPlanesOf(scene).map(apiServerOf), ...(round === 'both' && { next: NEXT.publicKey }) })],
+    actions: [means({ kind: 'sa-keys-proven', state: round, apiServers: controlPlanesOf(planning).map(apiServerOf), ...(round === 'both' && { next: NEXT.publicKey }) })],
   });
   return turns.last();
 }
 
-const controlPlanesOf = ({ standings }: KeyScene): readonly NodeContext[] => standings.map(({ context }) => context);
+const controlPlanesOf = ({ standings }: KeyPlanning): readonly NodeContext[] => standings.map(({ context }) => context);
 
-function healthIn({ board }: KeyScene, context: NodeContext, program: 'kube-apiserver' | 'kube-controller-manager'): ComponentHealth {
+function healthIn({ board }: KeyPlanning, context: NodeContext, program: 'kube-apiserver' | 'kube-controller-manager'): ComponentHealth {
   const found = componentsToRestart(board, context).find(({ name }) => name === program);
   return found?.health ?? { server: apiServerOf(context), path: '/readyz' };
 }
@@ -161,24 +161,24 @@ function healthIn({ board }: KeyScene, context: NodeContext, program: 'kube-apis
  * Controller managers come after all API servers. They ask any of them for tokens, and would keep old ones. That is also true for one that joined after an interruption, so all
  * restart.
  */
-function planControllers(scene: KeyScene, before: readonly StepHandle[]): readonly StepHandle[] {
-  const { board, standings } = scene;
-  if (lateFor(scene, 'signing').length === 0 && standings.every(({ hasOldControllers }) => !hasOldControllers)) return before;
+function planControllers(planning: KeyPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
+  const { board, standings } = planning;
+  if (lateFor(planning, 'signing').length === 0 && standings.every(({ hasOldControllers }) => !hasOldControllers)) return before;
   const turns = new Turns(board, { needs: after(...before) });
   for (const { context } of standings) {
     const { name } = context.node;
     turns.addMeans({
       id: `${name}/controllers`,
       title: 'restart the controller manager with the new key',
-      on: { lane: laneOfNode(context) },
-      actions: [means({ kind: 'controllers-restarted', node: name, health: healthIn(scene, context, 'kube-controller-manager') })],
+      on: { hostId: hostIdOfNode(context) },
+      actions: [means({ kind: 'controllers-restarted', node: name, health: healthIn(planning, context, 'kube-controller-manager') })],
     });
   }
   return turns.last();
 }
 
 /** Replaces all old tokens that the cluster knows. The kubelets come last: they also hand out the new tokens of Secrets. */
-function planTokens({ board, standings, nodes, apiClients }: KeyScene, before: readonly StepHandle[]): readonly StepHandle[] {
+function planTokens({ board, standings, nodes, apiClients }: KeyPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
   if (standings.some(isAt('new'))) return before;
   const oldKeys = keyIdsOf([...new Set(standings.flatMap(({ old }) => old))]);
   const on = { anyOf: CONTROL_PLANES } as const;
@@ -186,21 +186,21 @@ function planTokens({ board, standings, nodes, apiClients }: KeyScene, before: r
   turns.addMeans({ id: 'cluster/secret-tokens', title: 'replace the tokens in Secrets', on, actions: [means({ kind: 'secret-tokens', oldKeys })] });
   turns.inBatches(nodes, nodes.length, (context, own) => {
     const { name } = context.node;
-    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { lane: laneOfNode(context) }, actions: [means({ kind: 'pod-tokens', node: name, oldKeys })] });
+    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { hostId: hostIdOfNode(context) }, actions: [means({ kind: 'pod-tokens', node: name, oldKeys })] });
   });
   const restart = means({ kind: 'api-clients-restarted', workloads: apiClients, digest: `key after ${oldKeys.join(' ')}` });
   if (apiClients.length > 0) turns.addMeans({ id: 'cluster/api-clients', title: 'restart programs that read their token only once', on, actions: [restart] });
   return [turns.addMeans({ id: 'cluster/tokens-read', title: 'wait until programs have read their new tokens', on, actions: [means({ kind: 'tokens-read' })] })];
 }
 
-function planEnd(scene: KeyScene, before: readonly StepHandle[]): void {
-  const proven = planRound(scene, 'new', before);
-  for (const { context } of scene.standings) {
+function planEnd(planning: KeyPlanning, before: readonly StepHandle[]): void {
+  const proven = planRound(planning, 'new', before);
+  for (const { context } of planning.standings) {
     const { name } = context.node;
-    scene.board.addMeans({
+    planning.board.addMeans({
       id: `${name}/sa-key-rotation-ended`,
       title: 'remove the files of the rotation',
-      on: { lane: laneOfNode(context) },
+      on: { hostId: hostIdOfNode(context) },
       needs: after(...proven),
       actions: [means({ kind: 'sa-key-rotation-ended', node: name })],
     });

@@ -3,7 +3,7 @@ import { joinState } from '../../facts/join-state.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import { rotationOf } from '../../model/key-rotation.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 
@@ -25,7 +25,7 @@ export const obstacle = (why: string, hint: string): { readonly obstacle: Rotati
 /** Finds the control planes that need the new key, or why not all of them can get it. One without it could no longer read Secrets. */
 export function whatCanRotate(board: DraftBoard, { nodes, wide }: Cluster): Rotatable | { readonly obstacle: RotationObstacle } {
   const listed = nodes.filter(({ role }) => role === 'control-plane');
-  const states = listed.map((node) => ({ node, state: joinState(node.name, node.role, board.reading(laneId(node.name))) }));
+  const states = listed.map((node) => ({ node, state: joinState(node.name, node.role, board.reading(toHostId(node.name))) }));
   const members = states.filter(({ state }) => state !== 'absent');
   if (members.length === 0) return obstacle('there is no cluster on these machines yet', APPLY_FIRST);
   const half = members.find(({ state }) => state !== 'joined');
@@ -33,7 +33,7 @@ export function whatCanRotate(board: DraftBoard, { nodes, wide }: Cluster): Rota
   const joined = members.map(({ node }) => node);
   const [stranger] = strangersOf(board, joined);
   if (stranger !== undefined) return obstacle(`the cluster file lacks the control plane ${stranger}`, `${APPLY_FIRST}, or add it to the file`);
-  const held = joined.map(({ name }) => ({ name, ...(board.read(laneId(name), encryptionFactsKey) ?? { keys: [], digest: '' }) }));
+  const held = joined.map(({ name }) => ({ name, ...(board.read(toHostId(name), encryptionFactsKey) ?? { keys: [], digest: '' }) }));
   if (held.every(({ digest }) => digest === ''))
     return obstacle(
       `cluster ${wide.name} was created without encryption of Secrets`,

@@ -8,7 +8,7 @@ import { keyIdOf } from '../../model/pem.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { known } from '../../plan/fact.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
 import { obstacle } from './rotation-obstacle.ts';
@@ -44,7 +44,7 @@ export function saKeyStandings(
   board: DraftBoard,
   controlPlanes: readonly NodeContext[],
 ): { readonly standings: readonly SaKeyStanding[] } | { readonly obstacle: RotationObstacle } {
-  const members = controlPlanes.map((context) => ({ context, held: board.read(laneOfNode(context), heldKey) ?? NOTHING_HELD }));
+  const members = controlPlanes.map((context) => ({ context, held: board.read(hostIdOfNode(context), heldKey) ?? NOTHING_HELD }));
   const odd = members.find(({ context, held }) => held.accepted.length === 0 || !usesFiles(board, context));
   if (odd !== undefined) return obstacle(`the control plane ${odd.context.node.name} does not use ${SA_KEY} and ${SA_PUBLIC_KEYS}, as kubeadm sets it up`, OTHER_HINT);
   const [next, ...others] = new Set(members.flatMap(({ held }) => held.next ?? []));
@@ -77,6 +77,6 @@ function usesFiles(board: DraftBoard, context: NodeContext): boolean {
 }
 
 function commandOf(board: DraftBoard, context: NodeContext, program: keyof typeof FLAGS): readonly string[] {
-  const file = board.read(laneOfNode(context), fileKey(manifestPath(program)));
+  const file = board.read(hostIdOfNode(context), fileKey(manifestPath(program)));
   return (file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined) ?? [];
 }

@@ -3,7 +3,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { laneOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
 import type { RotationObstacle } from './rotation-obstacle.ts';
 import { APPLY_FIRST, obstacle } from './rotation-obstacle.ts';
 
@@ -19,7 +19,7 @@ export function wholeCluster(board: DraftBoard, cluster: Cluster, loss: string):
   return { members: joined.map(({ context }) => context) };
 }
 
-const stateOf = (board: DraftBoard, context: NodeContext) => joinState(context.node.name, context.node.role, board.reading(laneOfNode(context)));
+const stateOf = (board: DraftBoard, context: NodeContext) => joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
 
 const strangersKey = (names: readonly string[]) =>
   clusterKey(

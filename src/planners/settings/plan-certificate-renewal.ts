@@ -11,8 +11,8 @@ import type { Planned } from '../../plan/plan.ts';
 import type { Turns } from '../board/turns.ts';
 import { expectedMembers, judgeRestart } from '../board/check-quorum.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode, joinedControlPlanes } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode, joinedControlPlanes } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
@@ -23,26 +23,26 @@ const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controlle
 export const RENEWAL_TITLE = 'renew the certificates of the control plane';
 
 /** Drafts new certificates for control planes whose certificates expire soon, one control plane after another while the others serve. */
-export function planCertificateRenewal(scene: Scene, contexts: readonly NodeContext[], turns: Turns): void {
-  const { board, wide } = scene;
+export function planCertificateRenewal(planning: Planning, contexts: readonly NodeContext[], turns: Turns): void {
+  const { board, wide } = planning;
   const days = wide.renewalDays;
   board.look(...expiryProbes, ...kubeletExpiryProbes);
-  for (const context of joinedControlPlanes(scene, contexts)) {
-    const lane = laneOfNode(context);
-    const isBegun = board.read(lane, renewalMarkKey)?.type === 'file';
-    if (!isBegun && (board.read(lane, firstExpiryKey(days)) ?? '') === '') continue;
+  for (const context of joinedControlPlanes(planning, contexts)) {
+    const hostId = hostIdOfNode(context);
+    const isBegun = board.read(hostId, renewalMarkKey)?.type === 'file';
+    if (!isBegun && (board.read(hostId, firstExpiryKey(days)) ?? '') === '') continue;
     const id = `${context.node.name}/certificates`;
-    if ((board.read(lane, kubeletExpiredKey) ?? '') !== '') {
-      board.refuse(id, lane, 'its kubelet does not start, because its own certificate has expired too. Run kubewright certs renew');
+    if ((board.read(hostId, kubeletExpiredKey) ?? '') !== '') {
+      board.refuse(id, hostId, 'its kubelet does not start, because its own certificate has expired too. Run kubewright certs renew');
       continue;
     }
     // Nobody has asked for the renewal, so it must not block the rest of the plan.
-    const verdict = judgeRestart(expectedMembers(scene, contexts), context.node.name);
+    const verdict = judgeRestart(expectedMembers(planning, contexts), context.node.name);
     if (!verdict.isPermitted) {
-      board.refuse(id, lane, verdict.why);
+      board.refuse(id, hostId, verdict.why);
       continue;
     }
-    turns.add({ id, title: RENEWAL_TITLE, on: { lane }, actions: renewalActions(board, context, { days }) });
+    turns.add({ id, title: RENEWAL_TITLE, on: { hostId }, actions: renewalActions(board, context, { days }) });
   }
 }
 
@@ -80,6 +80,6 @@ export function renewalProofs(board: DraftBoard, context: NodeContext): readonly
 
 function commandOf(board: DraftBoard, context: NodeContext, component: ControlPlaneComponent): readonly string[] {
   const program = CONTROL_PLANE_PROGRAMS[component];
-  const file = board.read(laneOfNode(context), fileKey(manifestPath(program)));
+  const file = board.read(hostIdOfNode(context), fileKey(manifestPath(program)));
   return (file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined) ?? [];
 }

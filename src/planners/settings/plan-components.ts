@@ -14,8 +14,8 @@ import { volumesOfApiServer } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { probeHost } from '../files/patches.ts';
 import { identityProof } from '../nodes/join.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode, isControlPlane, apiServerOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode, isControlPlane, apiServerOf } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand } from './static-pod-command.ts';
@@ -25,14 +25,14 @@ import { changedManifest, commandIn } from './static-pod-manifest.ts';
  * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next. Only a component with other flags restarts. Returns the
  * proofs.
  */
-export function planComponents(scene: Scene, contexts: readonly NodeContext[], turns: Turns): StepsByNode {
-  scene.board.look(...controlPlaneComponents.map((component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const));
+export function planComponents(planning: Planning, contexts: readonly NodeContext[], turns: Turns): StepsByNode {
+  planning.board.look(...controlPlaneComponents.map((component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const));
   // A run that failed may have restarted the API servers of these.
   const earlier: NodeContext[] = [];
   return byNode(contexts.filter(isControlPlane), (context) => {
-    planServingCertificate(scene, context, turns);
-    if (joinStateOf(scene, context) !== 'joined') return undefined;
-    const restarted = controlPlaneComponents.filter((component) => isPlanned(planComponent(scene, context, turns, { component, earlier })));
+    planServingCertificate(planning, context, turns);
+    if (joinStateOf(planning, context) !== 'joined') return undefined;
+    const restarted = controlPlaneComponents.filter((component) => isPlanned(planComponent(planning, context, turns, { component, earlier })));
     if (!restarted.includes('apiServer')) earlier.push(context);
     return restarted.length === 0 ? undefined : turns.addMeans(identityProof(context));
   });
@@ -44,11 +44,11 @@ interface ComponentTurn {
   readonly earlier: readonly NodeContext[];
 }
 
-function planComponent(scene: Scene, context: NodeContext, turns: Turns, { component, earlier }: ComponentTurn): SomeStep {
-  const { board, defaults } = scene;
+function planComponent(planning: Planning, context: NodeContext, turns: Turns, { component, earlier }: ComponentTurn): SomeStep {
+  const { board, defaults } = planning;
   const program = CONTROL_PLANE_PROGRAMS[component];
-  const [path, lane, id] = [manifestPath(program), laneOfNode(context), `${context.node.name}/${program}`];
-  const file = board.read(lane, fileKey(path));
+  const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${context.node.name}/${program}`];
+  const file = board.read(hostId, fileKey(path));
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
@@ -56,7 +56,7 @@ function planComponent(scene: Scene, context: NodeContext, turns: Turns, { compo
   if (text === undefined) return undefined;
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(file.text))
-    return board.refuse(id, lane, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
+    return board.refuse(id, hostId, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
   const settings: Action = {
     kind: 'component-settings',
     component: program,
@@ -69,7 +69,7 @@ function planComponent(scene: Scene, context: NodeContext, turns: Turns, { compo
   return turns.add({
     id,
     title: `change the settings of ${program}`,
-    on: { lane },
+    on: { hostId },
     actions:
       component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), goal(settings), servingProof(context), ...podsProof(board, context)] : [goal(settings)],
   });

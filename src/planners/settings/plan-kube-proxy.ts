@@ -9,7 +9,7 @@ import { isFields, readYaml } from '../changes/read-yaml.ts';
 import { kubeProxyConfiguration } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import { restartDigest, restartOfWorkload } from '../repair/restart-workload.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { documentChange } from './plan-shared-document.ts';
@@ -29,10 +29,10 @@ const notReadyKey = clusterKey(
 );
 
 /** Drafts the settings of kube-proxy and the restart of its pods, one after another. */
-export function planKubeProxySettings(scene: Scene, needs: readonly DraftNeed[]): void {
-  const { board, wide } = scene;
-  const document = kubeProxyConfiguration(wide, { leaveAlone: leavesConntrackAlone(scene) ? constant(true) : constant(false), why: '' });
-  const change = documentChange(scene, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros });
+export function planKubeProxySettings(planning: Planning, needs: readonly DraftNeed[]): void {
+  const { board, wide } = planning;
+  const document = kubeProxyConfiguration(wide, { leaveAlone: leavesConntrackAlone(planning) ? constant(true) : constant(false), why: '' });
+  const change = documentChange(planning, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros });
   if (change === undefined && board.read(undefined, restartDueKey) !== true) return;
   const away = board.read(undefined, notReadyKey) ?? [];
   if (away.length > 0) {
@@ -51,7 +51,7 @@ export function planKubeProxySettings(scene: Scene, needs: readonly DraftNeed[])
 }
 
 /** This was decided for the kernels of all nodes when the cluster was created. */
-function leavesConntrackAlone({ board }: Scene): boolean {
+function leavesConntrackAlone({ board }: Planning): boolean {
   const text = board.read(undefined, configMapEntryKey(KUBE_PROXY.configMap, KUBE_PROXY.key));
   const found = text === undefined ? undefined : readYaml(text);
   return isFields(found) && isFields(found['conntrack']) && found['conntrack']['maxPerCore'] === 0 && found['conntrack']['min'] === 0;

@@ -15,8 +15,8 @@ import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../files/patches.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import { withFields } from '../repair/yaml-edit.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode, traitsOf, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
 import { runsOtherKubelet } from '../upgrade/other-versions.ts';
@@ -40,44 +40,44 @@ interface KubeletSteps {
  * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then workers in small batches.
  * If a node does not become Ready again, no other batch follows.
  */
-export function planKubelets(scene: Scene, contexts: readonly NodeContext[], prepared: ReadonlyMap<string, Preparation>): KubeletSteps {
-  const differing = settingsReader(scene);
+export function planKubelets(planning: Planning, contexts: readonly NodeContext[], prepared: ReadonlyMap<string, Preparation>): KubeletSteps {
+  const differing = settingsReader(planning);
   const steps = new Map<string, SomeStep>();
   const plan = (context: NodeContext, turns: Turns): void => {
-    const draft = kubeletDraft(scene, context, differing(context));
+    const draft = kubeletDraft(planning, context, differing(context));
     if (draft !== undefined) steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
   };
-  const turns = new Turns(scene.board);
+  const turns = new Turns(planning.board);
   const workers = contexts.filter((context) => !isControlPlane(context));
   turns.inBatches(contexts.filter(isControlPlane), 1, plan);
   turns.inBatches(workers, Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS)), plan);
   return { byNode: steps, last: turns.last() };
 }
 
-function kubeletDraft(scene: Scene, context: NodeContext, settings: readonly Planned<Action>[]): Draft | undefined {
+function kubeletDraft(planning: Planning, context: NodeContext, settings: readonly Planned<Action>[]): Draft | undefined {
   const { name } = context.node;
-  const [id, lane] = [kubeletStep(name), laneOfNode(context)];
-  const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(scene.wide), onChange: 'restart' };
-  scene.board.ask(unit);
-  if (joinStateOf(scene, context) !== 'joined') return undefined;
-  if (!runsOtherKubelet(scene, context))
-    return { id, title: settings.length === 0 ? 'restart the kubelet' : 'change the settings of the kubelet', on: { lane }, actions: [...settings, goal(unit)] };
+  const [id, hostId] = [kubeletStep(name), hostIdOfNode(context)];
+  const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(planning.wide), onChange: 'restart' };
+  planning.board.ask(unit);
+  if (joinStateOf(planning, context) !== 'joined') return undefined;
+  if (!runsOtherKubelet(planning, context))
+    return { id, title: settings.length === 0 ? 'restart the kubelet' : 'change the settings of the kubelet', on: { hostId }, actions: [...settings, goal(unit)] };
   // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while all control planes are Ready. A kubelet that fails again and
   // again is not stopped: its own upgrade must repair it.
-  if (!isControlPlane(context) || scene.board.read(lane, unitKey(KUBELET_UNIT))?.active !== 'inactive') return undefined;
-  return { id, title: 'start the kubelet', on: { lane }, actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })] };
+  if (!isControlPlane(context) || planning.board.read(hostId, unitKey(KUBELET_UNIT))?.active !== 'inactive') return undefined;
+  return { id, title: 'start the kubelet', on: { hostId }, actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })] };
 }
 
 /** Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the node. Most nodes have the same one, so it is compared once. */
-export function settingsReader(scene: Scene): (context: NodeContext) => readonly Planned<Action>[] {
-  const { board } = scene;
+export function settingsReader(planning: Planning): (context: NodeContext) => readonly Planned<Action>[] {
+  const { board } = planning;
   board.look({ probe: 'file', path: KUBELET_CONFIG, text: true });
-  const shared = kubeletConfiguration(scene.wide, scene.defaults) as unknown as Fields;
+  const shared = kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields;
   const texts = new Map<string, string | undefined>();
   return (context) => {
     const { node } = context;
-    const file = board.read(laneOfNode(context), fileKey(KUBELET_CONFIG));
-    const traits = traitsOf(scene, context);
+    const file = board.read(hostIdOfNode(context), fileKey(KUBELET_CONFIG));
+    const traits = traitsOf(planning, context);
     if (file?.type !== 'file' || file.text === undefined || traits === undefined) return [];
     const own = ownKubeletSettings(node.kubeletConfig.openFor(node.name), traits);
     const key = `${file.sha256} ${JSON.stringify(own)}`;
@@ -86,7 +86,7 @@ export function settingsReader(scene: Scene): (context: NodeContext) => readonly
     if (text !== undefined && holdsCredential(file.text)) {
       board.refuse(
         kubeletStep(node.name),
-        laneOfNode(context),
+        hostIdOfNode(context),
         `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`,
       );
       return [];

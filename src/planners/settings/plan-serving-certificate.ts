@@ -8,8 +8,8 @@ import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { joinStateOf, laneOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import { goal } from '../board/step-types.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
@@ -18,16 +18,16 @@ const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
  * Drafts a new serving certificate for an API server that lacks names of the file, or has names that were removed from the file. The API server loads it without a restart. Names
  * that were never in the file stay, because somebody may use them.
  */
-export function planServingCertificate(scene: Scene, context: NodeContext, turns: Turns): void {
-  const { board, wide } = scene;
+export function planServingCertificate(planning: Planning, context: NodeContext, turns: Turns): void {
+  const { board, wide } = planning;
   const { node } = context;
-  const lane = laneOfNode(context);
+  const hostId = hostIdOfNode(context);
   board.look({ probe: 'certificate', path: CERTIFICATE }, { probe: 'file', path: CERTIFICATE, text: false });
-  if (joinStateOf(scene, context) !== 'joined') return;
-  const file = board.read(lane, fileKey(CERTIFICATE));
-  const now = board.read(lane, certificateKey(CERTIFICATE));
+  if (joinStateOf(planning, context) !== 'joined') return;
+  const file = board.read(hostId, fileKey(CERTIFICATE));
+  const now = board.read(hostId, certificateKey(CERTIFICATE));
   const missing = wide.certSANs.filter((name) => now?.includes(name) === false);
-  const removed = removedNames(scene, context).filter((name) => now?.includes(name) === true);
+  const removed = removedNames(planning, context).filter((name) => now?.includes(name) === true);
   if (file?.type !== 'file' || now === undefined || missing.length + removed.length === 0) return;
   const names = [...now, ...missing].filter((name) => !removed.includes(name));
   const action = goal({
@@ -39,10 +39,10 @@ export function planServingCertificate(scene: Scene, context: NodeContext, turns
     authority: CLUSTER_CA,
     authorityKey: `${PKI_DIR}/ca.key`,
     was: file.sha256,
-    config: board.texts.add(certificateConfig(scene, context, names)),
+    config: board.texts.add(certificateConfig(planning, context, names)),
     shownAt: `${node.address.openFor(node.name)}:${API_SERVER_PORT}`,
   });
-  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { lane }, actions: [action] });
+  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { hostId }, actions: [action] });
 }
 
 function titleOf(missing: readonly string[], removed: readonly string[]): string {
@@ -55,14 +55,14 @@ function titleOf(missing: readonly string[], removed: readonly string[]): string
  * The names that only the last file had. kubeadm's ClusterConfiguration has the names of the last file until all control planes have new certificates. The names that kubeadm
  * gives every certificate cannot be removed.
  */
-function removedNames({ board, wide }: Scene, { node }: NodeContext): readonly string[] {
+function removedNames({ board, wide }: Planning, { node }: NodeContext): readonly string[] {
   const ofKubeadm = [node.name, node.address.openFor(node.name), wide.endpoint.host, addressInRange(wide.network.serviceCIDR, 1)];
   const now = heldConfiguration(board)?.apiServer?.certSANs ?? [];
   return now.filter((name) => !wide.certSANs.some((wanted) => wanted === name) && !ofKubeadm.some((own) => own === name) && !/^kubernetes(\.|$)/.test(name));
 }
 
 /** The input from which kubeadm makes the certificate of this node. */
-function certificateConfig({ wide, defaults }: Scene, { node }: NodeContext, certSANs: readonly string[]): string {
+function certificateConfig({ wide, defaults }: Planning, { node }: NodeContext, certSANs: readonly string[]): string {
   const localAPIEndpoint = { advertiseAddress: node.address.openFor(node.name), bindPort: API_SERVER_PORT };
   const init = { apiVersion: KUBEADM_API, kind: 'InitConfiguration', localAPIEndpoint, nodeRegistration: { name: node.name } };
   const shared = clusterConfiguration(wide, defaults);

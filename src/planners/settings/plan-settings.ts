@@ -6,7 +6,7 @@ import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { planCertificate } from '../nodes/kubelet-certificates.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { isControlPlane, servingNodes, joinedControlPlanes } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
@@ -42,33 +42,33 @@ export interface SettingsSteps {
  * Drafts the changes that give a running cluster the settings of the file. It does not matter whether the file has changed or somebody has changed a node by hand. The settings
  * that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there.
  */
-export function planSettings(scene: Scene, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy }: SettingsNeeds): SettingsSteps {
-  const { wide, defaults, board } = scene;
-  const kubelets = planKubelets(scene, contexts, prepared);
+export function planSettings(planning: Planning, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy }: SettingsNeeds): SettingsSteps {
+  const { wide, defaults, board } = planning;
+  const kubelets = planKubelets(planning, contexts, prepared);
   const restarted = contexts.filter(({ node }) => isPlanned(kubelets.byNode.get(node.name)));
   // Afterwards, API servers may trust only kubelet certificates from the cluster's CA.
-  const certificates = byNode(restarted, (context) => planCertificate(scene, context, after(addresses, kubelets.byNode.get(context.node.name))));
+  const certificates = byNode(restarted, (context) => planCertificate(planning, context, after(addresses, kubelets.byNode.get(context.node.name))));
   const machines = ofNodes(prepared, contexts.filter(isControlPlane)).map(({ machine }) => machine);
   const needs = after(...unrefused([...machines, ...certificates.values()]), ...kubelets.last);
-  const turns = new Turns(board, { needs, controlPlanes: servingNodes(joinedControlPlanes(scene, contexts)) });
-  const proofs = planComponents(scene, contexts, turns);
+  const turns = new Turns(board, { needs, controlPlanes: servingNodes(joinedControlPlanes(planning, contexts)) });
+  const proofs = planComponents(planning, contexts, turns);
   const components = turns.last();
-  planCertificateRenewal(scene, contexts, turns);
+  planCertificateRenewal(planning, contexts, turns);
   const ofControlPlanes = { name: KUBEADM, document: clusterConfiguration(wide, defaults), countsAsNothing: () => false };
   const ofKubelets = { name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros };
   const shared = [
     // During an upgrade, kubeadm changes its configuration with the first control plane.
-    hasOtherVersion(scene) ? undefined : planDocument(scene, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components)] }),
-    planDocument(scene, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
+    hasOtherVersion(planning) ? undefined : planDocument(planning, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components)] }),
+    planDocument(planning, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
   ];
-  planKubeProxySettings(scene, [...api, ...after(...kubelets.last, kubeProxy)]);
+  planKubeProxySettings(planning, [...api, ...after(...kubelets.last, kubeProxy)]);
   return { restarts: [...kubelets.last, ...turns.last()], shared, certificates, proofs };
 }
 
 const COMPONENTS_STEP = { id: 'cluster/control-plane-settings', title: 'change the settings for joining control planes' };
 const KUBELETS_STEP = { id: 'cluster/kubelet-settings', title: 'change the settings for joining kubelets' };
 
-function planDocument(scene: Scene, wanted: WantedDocument, draft: Pick<Draft, 'id' | 'title' | 'needs'>): SomeStep {
-  const change = documentChange(scene, wanted);
-  return change && scene.board.add({ ...draft, on: { anyOf: CONTROL_PLANES }, actions: [goal(change)] });
+function planDocument(planning: Planning, wanted: WantedDocument, draft: Pick<Draft, 'id' | 'title' | 'needs'>): SomeStep {
+  const change = documentChange(planning, wanted);
+  return change && planning.board.add({ ...draft, on: { anyOf: CONTROL_PLANES }, actions: [goal(change)] });
 }

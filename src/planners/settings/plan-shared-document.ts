@@ -6,7 +6,7 @@ import type { SharedName } from '../../rules/audit/evidence/shared-documents.ts'
 import { isFields, readYaml } from '../changes/read-yaml.ts';
 import type { Fields } from '../changes/read-yaml.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { differingFields } from './differing-fields.ts';
 import type { CountsAsNothing } from './differing-fields.ts';
 
@@ -18,7 +18,7 @@ export interface WantedDocument {
 }
 
 /** Returns the change of a kubeadm document. Undefined if it already means the same, or if it does not exist. */
-export function documentChange({ board }: Scene, { name, document, countsAsNothing }: WantedDocument): SharedEntryAction | undefined {
+export function documentChange({ board }: Planning, { name, document, countsAsNothing }: WantedDocument): SharedEntryAction | undefined {
   const was = board.read(undefined, configMapEntryKey(name.configMap, name.key));
   const found = was === undefined ? undefined : readYaml(was);
   if (was === undefined || !isFields(found) || differingFields(found, document as unknown as Fields, countsAsNothing).length === 0) return undefined;

@@ -11,11 +11,11 @@ const LEDGER = {
 } as const;
 
 /** A cluster of three control planes. The machine of one has all facts that its removal needs. */
-export function departing(living: Snapshot, node: string): Snapshot {
+export function departing(running: Snapshot, node: string): Snapshot {
   const certificate = { subject: `CN=system:node:${node}`, issuer: '', names: [], addresses: [], notAfter: '', fingerprint: '' };
   const members = known(['cp-1', 'cp-2', 'cp-3'].map((name) => memberFact(name)));
   return withHost(
-    withCluster(living, () => ({ etcdMembers: members })),
+    withCluster(running, () => ({ etcdMembers: members })),
     node,
     () => ({ ledger: LEDGER, certificates: { [KUBELET_CLIENT_CERTIFICATE]: certificate } }),
   );

@@ -4,7 +4,7 @@ import { bareSnapshot } from '../../facts/bare-host.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { ArtifactRef, ArtifactRefs } from '../machine/artifact-refs.ts';
 import type { DeployInput } from '../deploy/plan-deploy.ts';
@@ -46,7 +46,7 @@ export function requestsFor(cluster: Cluster): ReturnType<typeof deployProbes> {
 /** All machines of the cluster, with nothing on them. */
 export function bareMachines(cluster: Cluster): Snapshot {
   return bareSnapshot(
-    cluster.nodes.map(({ name }) => laneId(name)),
+    cluster.nodes.map(({ name }) => toHostId(name)),
     requestsFor(cluster),
   );
 }

@@ -7,7 +7,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { hostOf } from '../../facts/snapshot.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import type { LaneId } from '../../plan/plan.ts';
+import type { HostId } from '../../plan/plan.ts';
 import { certificateTextOf } from '../../sim/pki-texts.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { DeployPlan, DeployStep } from '../board/step-types.ts';
@@ -23,10 +23,10 @@ export function foldPlan({ steps, texts }: Pick<DeployPlan, 'steps' | 'texts'>, 
 }
 
 function foldStep({ hosts, cluster }: Snapshot, { on, actions }: DeployStep): Snapshot {
-  const lane = 'lane' in on ? on.lane : undefined;
-  const view = { host: lane === undefined ? unknown('any control plane') : hostOf({ hosts, cluster }, lane), cluster };
+  const hostId = 'hostId' in on ? on.hostId : undefined;
+  const view = { host: hostId === undefined ? unknown('any control plane') : hostOf({ hosts, cluster }, hostId), cluster };
   const after = actions.reduce((facts, { action }) => kindOf(action).predict(facts), view);
-  return { hosts: lane === undefined ? hosts : { ...hosts, [lane]: after.host }, cluster: after.cluster };
+  return { hosts: hostId === undefined ? hosts : { ...hosts, [hostId]: after.host }, cluster: after.cluster };
 }
 
 interface Document {
@@ -64,5 +64,5 @@ export function settle(snapshot: Snapshot): Snapshot {
 
 function withFiles({ hosts, cluster }: Snapshot, change: (path: string, file: FileFact) => FileFact): Snapshot {
   const changed = (facts: HostFacts): HostFacts => ({ ...facts, files: Object.fromEntries(Object.entries(facts.files).map(([path, file]) => [path, change(path, file)])) });
-  return { cluster, hosts: Object.fromEntries(Object.entries(hosts).map(([lane, fact]) => [lane as LaneId, fact.state === 'known' ? known(changed(fact.value)) : fact])) };
+  return { cluster, hosts: Object.fromEntries(Object.entries(hosts).map(([hostId, fact]) => [hostId as HostId, fact.state === 'known' ? known(changed(fact.value)) : fact])) };
 }

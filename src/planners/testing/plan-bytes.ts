@@ -37,7 +37,7 @@ export function sharedBytes({ steps, texts }: Pick<DeployPlan, 'steps' | 'texts'
 
 /** Everything that the plan writes to one node: its files and its own kubeadm configuration. */
 export function nodeBytes({ steps, texts }: DeployPlan, node: string): readonly Written[] {
-  const actions = steps.flatMap(({ on, actions: all }) => ('lane' in on && on.lane === node ? all.map(({ action }) => action) : []));
+  const actions = steps.flatMap(({ on, actions: all }) => ('hostId' in on && on.hostId === node ? all.map(({ action }) => action) : []));
   return actions.flatMap((action) => {
     const content = contentOf(action);
     if (content === undefined) return [];

@@ -4,13 +4,13 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { hostOf } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 import { bareMachines, inputFor } from './deploy-input.ts';
 import { foldPlan, settle } from './fold-plan.ts';
 
 /** The cluster as it is observed after a first, successful run. */
-export function livingSnapshot(cluster: Cluster): Snapshot {
+export function runningSnapshot(cluster: Cluster): Snapshot {
   const bare = bareMachines(cluster);
   return settle(foldPlan(planDeploy(inputFor(cluster, bare)).plan, bare));
 }
@@ -19,7 +19,7 @@ export const someFile: FileFact = { type: 'file', sha256: 'f00d', sizeBytes: 1, 
 
 /** A host with some facts changed. */
 export function withHost(snapshot: Snapshot, name: string, change: (facts: HostFacts) => Partial<HostFacts>): Snapshot {
-  const fact = hostOf(snapshot, laneId(name));
+  const fact = hostOf(snapshot, toHostId(name));
   if (fact.state !== 'known') throw new Error(`${name} is not known`);
   return { ...snapshot, hosts: { ...snapshot.hosts, [name]: known({ ...fact.value, ...change(fact.value) }) } };
 }
@@ -39,13 +39,13 @@ export function neverJoined(snapshot: Snapshot, cluster: Cluster, name: string):
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => node !== name)),
     etcdMembers: etcdMembers.state === 'known' ? known(etcdMembers.value.filter((member) => member.name !== name)) : etcdMembers,
   }));
-  return { ...without, hosts: { ...without.hosts, [name]: hostOf(bareMachines(cluster), laneId(name)) } };
+  return { ...without, hosts: { ...without.hosts, [name]: hostOf(bareMachines(cluster), toHostId(name)) } };
 }
 
 /** The cluster after somebody has removed a node completely. Its machine is gone too. */
 export function departed(snapshot: Snapshot, cluster: Cluster, name: string): Snapshot {
   const { hosts, ...rest } = neverJoined(snapshot, cluster, name);
-  return { ...rest, hosts: Object.fromEntries(Object.entries(hosts).filter(([lane]) => lane !== name)) };
+  return { ...rest, hosts: Object.fromEntries(Object.entries(hosts).filter(([hostId]) => hostId !== name)) };
 }
 
 export function unreachable(snapshot: Snapshot, name: string): Snapshot {

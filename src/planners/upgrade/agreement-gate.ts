@@ -1,6 +1,6 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import type { Gate } from '../board/step-types.ts';
 
 /** A member that has just started may need a moment to answer. */
@@ -13,6 +13,6 @@ const registeredKey = clusterKey(
 );
 
 /** Stops an upgrade if the new etcd of the control plane before has other members than the rest. */
-export function agreementGate({ board }: Scene, controlPlanes: readonly NodeContext[]): Gate {
+export function agreementGate({ board }: Planning, controlPlanes: readonly NodeContext[]): Gate {
   return { gate: 'etcd-agreed', nodes: controlPlanes.map(({ node }) => node.name), registered: board.read(undefined, registeredKey) ?? [], deadlineMs: DEADLINE_MS };
 }

@@ -7,7 +7,7 @@ import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { withAsked } from '../../model/features.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
 import { DraftBoard } from '../board/draft-board.ts';
@@ -43,7 +43,7 @@ export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly Manu
   const ofComponent = (context: NodeContext, component: ControlPlaneComponent): readonly ManualFlag[] => {
     const [node, program] = [context.node.name, CONTROL_PLANE_PROGRAMS[component]];
     const textOf = (path: string): string => {
-      const file = board.read(laneId(node), fileKey(path));
+      const file = board.read(toHostId(node), fileKey(path));
       return file?.type === 'file' ? (file.text ?? '') : '';
     };
     const found = commandIn(textOf(manifestPath(program)), program) ?? [];
@@ -57,6 +57,6 @@ export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly Manu
       .map((word) => ({ node, program, word }));
   };
   return cluster.nodes
-    .filter(({ name, role }) => role === 'control-plane' && ![INIT_MARK, JOIN_MARK].some((mark) => board.read(laneId(name), fileKey(mark))?.type === 'file'))
+    .filter(({ name, role }) => role === 'control-plane' && ![INIT_MARK, JOIN_MARK].some((mark) => board.read(toHostId(name), fileKey(mark))?.type === 'file'))
     .flatMap((node) => controlPlaneComponents.flatMap((component) => ofComponent(contextOf(cluster, node), component)));
 }

@@ -4,7 +4,7 @@ import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 
 /** The oldest etcd 3.6 from which an upgrade to 3.7 is supported (etcd's upgrade guide for 3.7, etcd-io/website 1168). kubeadm does not check this. */
@@ -12,7 +12,7 @@ const SAFE_START = '3.6.11';
 
 /** The manifest of etcd on a control plane, if its version must change before the upgrade to this release. */
 export function manifestToBridge(board: DraftBoard, context: NodeContext, { versions }: Pick<Release, 'versions'>): string | undefined {
-  const file = board.read(laneId(context.node.name), fileKey(manifestPath('etcd')));
+  const file = board.read(toHostId(context.node.name), fileKey(manifestPath('etcd')));
   // If an earlier step of the plan changes the manifest, its text is one of the plan's.
   const text = file?.type === 'file' ? (file.text ?? board.texts.all()[file.sha256] ?? '') : '';
   const version = imageVersion(imageIn(text));

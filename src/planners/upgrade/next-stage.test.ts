@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
-import { livingSnapshot, unreachable, withCluster, withFiles } from '../testing/running.ts';
+import { runningSnapshot, unreachable, withCluster, withFiles } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 import { nextStage } from './next-stage.ts';
 
 const [OLD, MIDDLE, NEW] = ['1.35.12', '1.36.3', '1.37.2'] as const;
-const made = (version: string): Snapshot => livingSnapshot(clusterOf({ ...plainEntry, version }));
+const made = (version: string): Snapshot => runningSnapshot(clusterOf({ ...plainEntry, version }));
 const [old, middle, last] = [made(OLD), made(MIDDLE), made(NEW)];
 const stage = (snapshot: Snapshot, to: string = NEW) => nextStage(clusterOf({ ...plainEntry, version: to }), snapshot);
 

@@ -3,7 +3,7 @@ import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { compareVersions, isRelease, minorsBetween, nextMinor } from '../../model/kubernetes-version.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { kubeProxyKey } from '../changes/version-change.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 
@@ -32,7 +32,7 @@ export function nextStage({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, snap
   const kubelets = (names: readonly string[]): readonly string[] => names.map((name) => board.read(undefined, kubeletVersionKey(name)) ?? '');
   const controlPlanes = nodes.flatMap(({ name, role }) => (role === 'control-plane' ? [name] : []));
   const workers = nodes.flatMap(({ name, role }) => (role === 'worker' && members[name]?.isReady === true && hostOfNode(snapshot, name).state === 'known' ? [name] : []));
-  const servers = controlPlanes.map((name) => imageVersion(board.read(laneId(name), podImageKey('kube-apiserver')) ?? ''));
+  const servers = controlPlanes.map((name) => imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? ''));
   const shared = [configuredVersionKey, kubeProxyKey].map((key) => board.read(undefined, key) ?? '');
   const plain = (versions: readonly string[]): readonly string[] =>
     versions

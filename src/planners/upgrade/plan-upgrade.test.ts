@@ -11,10 +11,10 @@ import type { DeployPlan } from '../board/step-types.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
-import { livingSnapshot, neverJoined, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
 import { withVersion } from '../testing/with-version.ts';
 
-const made = livingSnapshot(clusterOf(plainEntry));
+const made = runningSnapshot(clusterOf(plainEntry));
 const planned = (version: string, snapshot = made, entry: Partial<ClusterEntry> = {}) => planDeploy(inputFor(clusterOf({ ...plainEntry, ...entry, version }), snapshot));
 const ofUpgrade = (ids: readonly { readonly id: string }[]): readonly string[] => ids.map(({ id }) => id).filter((id) => /upgrade|drain/.test(id));
 
@@ -43,7 +43,7 @@ describe('several workers', () => {
   const workers = [1, 2, 3].map((number) => ({ name: `w-${number}`, address: `10.0.0.${20 + number}`, role: 'worker' as const, labels: {}, taints: [] }));
   const nodes = [...plainEntry.nodes.filter(({ role }) => role === 'control-plane'), ...workers];
   const cluster = clusterOf({ ...plainEntry, nodes, version: '1.37.2' });
-  const old = withVersion(livingSnapshot(clusterOf({ ...plainEntry, nodes })), '1.37.2', { 'w-1': '1.36.3', 'w-2': '1.36.3', 'w-3': '1.36.3' });
+  const old = withVersion(runningSnapshot(clusterOf({ ...plainEntry, nodes })), '1.37.2', { 'w-1': '1.36.3', 'w-2': '1.36.3', 'w-3': '1.36.3' });
 
   it('are drained two at a time if the file says so', () => {
     const { plan } = planDeploy(inputFor({ ...cluster, rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2', 'w-3'] }] }, old));

@@ -5,7 +5,7 @@ import { after, unrefused, ofNodes, present, isPlanned } from '../board/step-han
 import { Turns } from '../board/turns.ts';
 import { identityProof } from '../nodes/join.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { joinStateOf, isControlPlane, servingNodes } from '../deploy/planning.ts';
 import { CONTROL_PLANES, controlPlanesBut } from '../board/step-types.ts';
 import { agreementGate } from './agreement-gate.ts';
@@ -38,45 +38,45 @@ interface Upgrading extends UpgradeChoices {
  * Every node has the new images before the first restart, because pods that kubeadm creates may start anywhere. The plan depends only on what runs on each node, so the next run
  * continues after an interruption at any point.
  */
-export function planUpgrade(scene: Scene, contexts: readonly NodeContext[], { before, prepared, retire, rollout, until }: Upgrading): readonly StepHandle[] {
-  const members = contexts.filter((context) => joinStateOf(scene, context) === 'joined');
+export function planUpgrade(planning: Planning, contexts: readonly NodeContext[], { before, prepared, retire, rollout, until }: Upgrading): readonly StepHandle[] {
+  const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const controlPlanes = members.filter(isControlPlane);
-  const refused = refuseUnseen(scene, contexts, controlPlanes);
+  const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
   const needs = [...before, ...after(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images])))];
-  const upgraded = upgradeControlPlanes(scene, controlPlanes, needs);
+  const upgraded = upgradeControlPlanes(planning, controlPlanes, needs);
   const ends = [...upgraded, ...present(retire(upgraded))];
-  const turns = new Turns(scene.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
-  upgradeAddons(scene, contexts, turns, controlPlanes.length === 0 ? [] : [agreementGate(scene, controlPlanes)]);
+  const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
+  upgradeAddons(planning, contexts, turns, controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
   const workers = members.filter((context) => !isControlPlane(context) && (until === undefined || context.node.name === until));
-  upgradeWorkers(scene, workers, turns, rollout);
+  upgradeWorkers(planning, workers, turns, rollout);
   return turns.last().length > 0 ? turns.last() : ends;
 }
 
 /** Refuses the upgrade of control planes while one of them cannot be seen. Returns a refused step, for which later ones would wait. */
-function refuseUnseen(scene: Scene, contexts: readonly NodeContext[], controlPlanes: readonly NodeContext[]): readonly StepHandle[] | undefined {
-  const unseen = contexts.filter((context) => isControlPlane(context) && joinStateOf(scene, context) === 'unknown');
-  const isOfControlPlanes = hasOtherVersion(scene) || [...controlPlanes, ...unseen].some((context) => runsOtherKubelet(scene, context));
+function refuseUnseen(planning: Planning, contexts: readonly NodeContext[], controlPlanes: readonly NodeContext[]): readonly StepHandle[] | undefined {
+  const unseen = contexts.filter((context) => isControlPlane(context) && joinStateOf(planning, context) === 'unknown');
+  const isOfControlPlanes = hasOtherVersion(planning) || [...controlPlanes, ...unseen].some((context) => runsOtherKubelet(planning, context));
   if (unseen.length === 0 || !isOfControlPlanes) return undefined;
   const why = `kubeadm upgrades only while all control planes are Ready, and ${unseen.map(({ node }) => node.name).join(', ')} could not be seen`;
-  return controlPlanes.map((context) => refuseUpgrade(scene, context, why)).slice(0, 1);
+  return controlPlanes.map((context) => refuseUpgrade(planning, context, why)).slice(0, 1);
 }
 
 /** Returns the last step, if there is one. */
-function upgradeControlPlanes(scene: Scene, controlPlanes: readonly NodeContext[], needs: readonly DraftNeed[]): readonly StepHandle[] {
-  const upgraded = controlPlanes.filter((context) => hasNewPods(scene, context));
-  const isFresh = hasOtherVersion(scene) && controlPlanes.length > 0 && upgraded.length === 0;
-  const turns = new Turns(scene.board, { needs: isFresh ? after(offerSnapshot(scene, controlPlanes, needs)) : needs, controlPlanes: servingNodes(controlPlanes) });
+function upgradeControlPlanes(planning: Planning, controlPlanes: readonly NodeContext[], needs: readonly DraftNeed[]): readonly StepHandle[] {
+  const upgraded = controlPlanes.filter((context) => hasNewPods(planning, context));
+  const isFresh = hasOtherVersion(planning) && controlPlanes.length > 0 && upgraded.length === 0;
+  const turns = new Turns(planning.board, { needs: isFresh ? after(offerSnapshot(planning, controlPlanes, needs)) : needs, controlPlanes: servingNodes(controlPlanes) });
   // The proof of an earlier run may have failed. No other control plane follows before it succeeds. An old kubelet first gets its own upgrade, which may be the repair.
-  const unfinished = upgraded.filter((context) => runsOtherKubelet(scene, context));
-  if (upgraded.length < controlPlanes.length) for (const context of upgraded) if (!unfinished.includes(context)) proveAgain(scene, context, turns);
+  const unfinished = upgraded.filter((context) => runsOtherKubelet(planning, context));
+  if (upgraded.length < controlPlanes.length) for (const context of upgraded) if (!unfinished.includes(context)) proveAgain(planning, context, turns);
   let [proven] = turns.last();
-  for (const context of controlPlanes) bridgeEtcd(scene, context, turns);
+  for (const context of controlPlanes) bridgeEtcd(planning, context, turns);
   for (const context of controlPlanes) {
-    upgradeControlPlane(scene, context, { turns, gates: [agreementGate(scene, controlPlanes)], isFirst: context === controlPlanes[0] });
-    upgradeKubelet(scene, context, { turns, pool: controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name) });
+    upgradeControlPlane(planning, context, { turns, gates: [agreementGate(planning, controlPlanes)], isFirst: context === controlPlanes[0] });
+    upgradeKubelet(planning, context, { turns, pool: controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name) });
     const [last] = turns.last();
-    if (unfinished.includes(context)) proveAgain(scene, context, turns);
+    if (unfinished.includes(context)) proveAgain(planning, context, turns);
     else if (last !== proven && isPlanned(last)) turns.addMeans(identityProof(context, 'prove-upgrade'));
     [proven] = turns.last();
   }

@@ -8,7 +8,7 @@ import { applyPart, partContext } from '../addons/part-actions.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Scene } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Gate } from '../board/step-types.ts';
 
@@ -23,9 +23,9 @@ const workloadsKey = clusterKey(
 const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(ADDON_PATCHES) } } });
 
 /** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces each as a whole, so they get kubewright's changes as patches. */
-export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
-  const { board, release, parts } = scene;
-  const context = partContext(scene, contexts);
+export function upgradeAddons(planning: Planning, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
+  const { board, release, parts } = planning;
+  const context = partContext(planning, contexts);
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
   const present = board.read(undefined, workloadsKey) ?? [];
   const wanted = Object.fromEntries(Object.entries(images).filter(([name]) => present.includes(name)));
@@ -34,19 +34,19 @@ export function upgradeAddons(scene: Scene, contexts: readonly NodeContext[], tu
   const patches = { corednsPatch, ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }) };
   turns.add({
     id: 'cluster/upgrade-addons',
-    title: `upgrade ${differences(scene, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
+    title: `upgrade ${differences(planning, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,
     on: { anyOf: CONTROL_PLANES },
     gates,
     actions: [
       goal({ kind: 'addons-upgraded', images: wanted, nodeCount: contexts.length, config: board.texts.contentOf(sharedText(configuration)), ...patches }),
-      ...applyPart(scene, parts.dns, context),
-      ...applyPart(scene, parts.kubeProxy, context),
+      ...applyPart(planning, parts.dns, context),
+      ...applyPart(planning, parts.kubeProxy, context),
     ],
   });
 }
 
 /** `CoreDNS from 1.14.2 to 1.14.6`, for each add-on whose version changes. */
-function differences({ board }: Scene, images: Readonly<Record<string, string>>): readonly string[] {
+function differences({ board }: Planning, images: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(images).flatMap(([workload, image]) => {
     const versionKey = clusterKey(`version of ${workload}`, ({ workloads }) => imageVersion(workloads[workload]?.images?.[0] ?? ''), String);
     const [from, to] = [board.read(undefined, versionKey) || 'another version', imageVersion(image)];

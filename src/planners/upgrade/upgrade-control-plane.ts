@@ -10,8 +10,8 @@ import type { Turns } from '../board/turns.ts';
 import { upgradeConfiguration } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
 import { identityOf } from '../nodes/join.ts';
-import type { Scene } from '../deploy/planning.ts';
-import { laneOfNode, traitsOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode, traitsOf } from '../deploy/planning.ts';
 import { healthOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means } from '../board/step-types.ts';
@@ -29,14 +29,14 @@ interface ControlPlaneTurn {
 }
 
 /** Drafts the upgrade of the static pods of one control plane. The first one also changes the version that kubeadm keeps, which the others then read. */
-export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns, gates, isFirst }: ControlPlaneTurn): void {
-  const { board, wide } = scene;
+export function upgradeControlPlane(planning: Planning, context: NodeContext, { turns, gates, isFirst }: ControlPlaneTurn): void {
+  const { board, wide } = planning;
   const version = `v${wide.kubernetesVersion}`;
-  const keepsEtcd = board.read(laneOfNode(context), podImageKey('etcd')) === scene.release.images.etcd;
+  const keepsEtcd = board.read(hostIdOfNode(context), podImageKey('etcd')) === planning.release.images.etcd;
   turns.require({
     id: upgradeId(context),
     title: `upgrade the control plane to ${version}`,
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     gates,
     actions: [
       goal({
@@ -44,9 +44,9 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
         node: context.node.name,
         version,
         isFirst: isFirst && board.read(undefined, configuredVersionKey) !== version,
-        pods: upgradedPods(scene, context),
+        pods: upgradedPods(planning, context),
         ...(keepsEtcd && { keepsEtcd }),
-        config: upgradeContent(scene, context, { keepsEtcd }),
+        config: upgradeContent(planning, context, { keepsEtcd }),
       }),
       servingProof(context),
       ...podsProof(board, context, { goesOn: true }),
@@ -54,11 +54,11 @@ export function upgradeControlPlane(scene: Scene, context: NodeContext, { turns,
   });
 }
 
-export function refuseUpgrade({ board }: Scene, context: NodeContext, why: string): StepHandle {
-  return board.refuse(upgradeId(context), laneOfNode(context), why);
+export function refuseUpgrade({ board }: Planning, context: NodeContext, why: string): StepHandle {
+  return board.refuse(upgradeId(context), hostIdOfNode(context), why);
 }
 
-function upgradedPods({ release, defaults }: Scene, context: NodeContext): readonly UpgradedPod[] {
+function upgradedPods({ release, defaults }: Planning, context: NodeContext): readonly UpgradedPod[] {
   return ORDER.map((component) => {
     const name = CONTROL_PLANE_PROGRAMS[component];
     return { name, image: release.images[name], health: healthOf(component, context, wantedCommand(component, context, { found: [], defaults })) };
@@ -66,27 +66,27 @@ function upgradedPods({ release, defaults }: Scene, context: NodeContext): reado
 }
 
 /** Whether the static pods of this control plane have the images of the release. It does not show whether they work. */
-export function hasNewPods(scene: Scene, context: NodeContext): boolean {
-  return upgradedPods(scene, context).every(({ name, image }) => scene.board.read(laneOfNode(context), podImageKey(name)) === image);
+export function hasNewPods(planning: Planning, context: NodeContext): boolean {
+  return upgradedPods(planning, context).every(({ name, image }) => planning.board.read(hostIdOfNode(context), podImageKey(name)) === image);
 }
 
 /** Drafts the proof of a control plane that an earlier run has upgraded. */
-export function proveAgain(scene: Scene, context: NodeContext, turns: Turns): void {
+export function proveAgain(planning: Planning, context: NodeContext, turns: Turns): void {
   const { name } = context.node;
   turns.addMeans({
     id: `${name}/prove-again`,
     title: 'verify the upgrade of an earlier run',
-    on: { lane: laneOfNode(context) },
+    on: { hostId: hostIdOfNode(context) },
     gates: [identityOf(name)],
-    actions: [upgradeProof(scene, context)],
+    actions: [upgradeProof(planning, context)],
   });
 }
 
-export function upgradeProof(scene: Scene, context: NodeContext): Planned<Action> {
-  return means({ kind: 'upgrade-proven', node: context.node.name, version: `v${scene.wide.kubernetesVersion}`, pods: upgradedPods(scene, context) });
+export function upgradeProof(planning: Planning, context: NodeContext): Planned<Action> {
+  return means({ kind: 'upgrade-proven', node: context.node.name, version: `v${planning.wide.kubernetesVersion}`, pods: upgradedPods(planning, context) });
 }
 
-export function upgradeContent(scene: Scene, context: NodeContext, how = { keepsEtcd: false }): Content {
-  const traits = traitsOf(scene, context);
-  return scene.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, how)));
+export function upgradeContent(planning: Planning, context: NodeContext, how = { keepsEtcd: false }): Content {
+  const traits = traitsOf(planning, context);
+  return planning.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, how)));
 }

@@ -9,7 +9,7 @@ export const adminConfOfOneNode = defineAuditRule({
   title: "an administrator's kubeconfig names another machine",
   why: 'if that other machine fails, kubectl and kubeadm stop working on this control plane too, just when you need them',
   fix: "in the reported file, change the server to a name that all control planes serve, or to the node's own API server",
-  isMended: true,
+  isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeKubeconfigs(view, 'people'),
 });

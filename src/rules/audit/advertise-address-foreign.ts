@@ -32,7 +32,7 @@ export const advertiseAddressForeign = defineAuditRule({
   title: 'an API server advertises an address that its machine does not have',
   why: 'the service kubernetes sends pods to that address, where another API server or none answers. Pods never reach this API server',
   fix: "set --advertise-address in the reported manifest to the machine's own address, and wait until it is an endpoint of the service kubernetes",
-  isMended: true,
+  isRepaired: true,
   judge: (view) => {
     const shared = sharedAdvertiseAddress(view)?.value;
     return seenMachines(view).flatMap((machine) => {

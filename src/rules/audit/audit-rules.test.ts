@@ -68,10 +68,10 @@ it('tells an address in a manifest that the kubelet has not taken beside what el
 
 it('says of each rule whether its findings can be mended, and one that says so has a case that is', () => {
   const automatic = cases.flatMap(([, snapshot, code]) => auditFindings(snapshot, NOW).findings.filter((finding) => finding.code === code && finding.repair !== undefined));
-  const mended = auditRules.filter(({ isMended }) => isMended === true).map(({ code }) => code);
+  const repaired = auditRules.filter(({ isRepaired }) => isRepaired === true).map(({ code }) => code);
   const fromKubespray = ['endpoint-of-one-node', 'cluster-info-of-one-node', 'admin-conf-of-one-node', 'hostname-override-shared', 'super-admin-conf', 'join-file-left'];
-  expect([...new Set(automatic.map(({ code }) => code))].filter((code) => !mended.includes(code))).toEqual([]);
-  expect(mended.filter((code) => !automatic.some((finding) => finding.code === code) && !fromKubespray.includes(code))).toEqual([]);
+  expect([...new Set(automatic.map(({ code }) => code))].filter((code) => !repaired.includes(code))).toEqual([]);
+  expect(repaired.filter((code) => !automatic.some((finding) => finding.code === code) && !fromKubespray.includes(code))).toEqual([]);
 });
 
 it('gives every rule a code of its own, and all that a person needs', () => {

@@ -16,7 +16,7 @@ export const certSansStale = defineAuditRule({
   title: 'kubeadm-config has an outdated list of machine names for certificates',
   why: 'new certificates of API servers and etcd members are also valid for a machine that is gone, or for the next one with its address. Names of newer machines are missing, so clients reject a server that they reach by such a name',
   fix: 'in kubeadm-config, keep only names of the whole cluster in apiServer.certSANs, etcd.local.serverCertSANs and etcd.local.peerCertSANs. kubeadm adds the name and address of each control plane itself',
-  isMended: true,
+  isRepaired: true,
   judge: (view) => LISTS.flatMap((path) => judge(view, path)),
 });
 

@@ -9,7 +9,7 @@ export const controllerOfOneNode = defineAuditRule({
   title: "a controller manager or scheduler uses another machine's API server",
   why: 'when that machine fails, this control plane loses its controllers too. One failure then affects two of three',
   fix: "in the reported file, change the server to the machine's own API server, and restart the static pod",
-  isMended: true,
+  isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeKubeconfigs(view, 'controller'),
 });

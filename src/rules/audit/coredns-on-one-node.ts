@@ -9,7 +9,7 @@ export const corednsOnOneNode = defineAuditRule({
   title: "the cluster's DNS depends on one machine",
   why: 'when that machine fails, no name resolves in the whole cluster for five minutes or more',
   fix: 'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment NAME. If it has only one replica, scale it to two first',
-  isMended: true,
+  isRepaired: true,
   grades: 'an error if no pod is ready',
   judge: ({ cluster }) => {
     if (cluster === undefined || Object.keys(cluster.nodes).length < 2) return [];

@@ -16,7 +16,7 @@ export const etcdServersStale = defineAuditRule({
   title: 'an API server uses etcd members that do not exist, or only one of several',
   why: 'requests to a removed member time out, and the API server does not start if no member in its list works. With only one member in the list, the API server fails when that member fails',
   fix: 'set --etcd-servers in the reported kube-apiserver manifests to the client URLs of all members, one control plane after another. Write them into etcd.external.endpoints of kubeadm-config too',
-  isMended: true,
+  isRepaired: true,
   grades: 'a warning if it uses only one member, on another machine',
   judge: (view) => {
     const { members } = view;

@@ -10,7 +10,7 @@ export const hostnameOverrideShared = defineAuditRule({
   title: 'the shared kube-proxy configuration contains the name of one node',
   why: "a kube-proxy with the name of another node sends traffic for local endpoints to the wrong place and reports the health of that node. A flag in kubeadm's DaemonSet hides this, until someone changes the DaemonSet",
   fix: 'set hostnameOverride to an empty text in config.conf of the ConfigMap kube-system/kube-proxy',
-  isMended: true,
+  isRepaired: true,
   grades: 'an error if the DaemonSet does not give each kube-proxy its own name',
   judge: (view) => {
     const override = sharedValueAt(view, KUBE_PROXY, 'hostnameOverride');

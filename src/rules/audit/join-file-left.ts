@@ -10,7 +10,7 @@ export const joinFileLeft = defineAuditRule({
   title: 'a machine still has a join configuration that names one control plane',
   why: 'nothing uses it any more. A new join with it depends on that control plane, and it may contain a token',
   fix: 'delete the file. New nodes should join by a name that all control planes serve',
-  isMended: true,
+  isRepaired: true,
   judge: (view) => {
     const left = seenMachines(view).flatMap((machine) =>
       machine.facts.joinFiles.flatMap(({ path, endpoint }) => {

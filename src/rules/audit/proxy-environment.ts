@@ -10,7 +10,7 @@ export const proxyEnvironment = defineAuditRule({
   title: "components of the cluster have the proxy variables of someone's shell",
   why: 'kube-proxy and the control plane send traffic inside the cluster through that proxy, and fail if it fails. They do not reach nodes and services that were missing in NO_PROXY at that time',
   fix: 'remove the variables from the DaemonSet kube-system/kube-proxy and from the reported manifests. From now on, run kubeadm with an empty environment (env -i)',
-  isMended: true,
+  isRepaired: true,
   judge: (view) => {
     const workloads = Object.entries(view.cluster?.workloads ?? {}).filter(([name, { environment }]) => name === KUBE_PROXY_WORKLOAD && environment.length > 0);
     const manifests = seenMachines(view).flatMap(({ name, facts }) =>

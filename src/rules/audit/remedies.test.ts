@@ -42,16 +42,16 @@ it('no API server is given a learner', () => {
   expect(findingOf('etcd-servers-stale', snapshot)).toMatchObject({ repair: { servers: ['https://10.88.210.11:2379', 'https://10.88.210.12:2379'] } });
 });
 
-it.each<readonly [what: string, isMended: boolean, change: (draft: Parameters<Parameters<typeof broken>[0]>[0]) => void]>([
+it.each<readonly [what: string, isRepaired: boolean, change: (draft: Parameters<Parameters<typeof broken>[0]>[0]) => void]>([
   ['two pods and two nodes that are ready: restarted', true, () => undefined],
   ['one pod alone: by hand', false, (draft) => Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, { podNodes: ['w-1'], desired: 1, ready: 1 })],
   ['one node that is ready: by hand', false, (draft) => Object.values(cluster(draft).nodes).forEach((node) => Object.assign(node, { isReady: node.name === 'w-1' }))],
-])('CoreDNS on one node, %s', (_, isMended, change) => {
+])('CoreDNS on one node, %s', (_, isRepaired, change) => {
   const snapshot = broken((draft) => {
     cluster(draft).workloads['kube-system/Deployment/coredns']!.podNodes = ['w-1', 'w-1'];
     change(draft);
   });
-  expect(findingOf('coredns-on-one-node', snapshot).repair !== undefined).toBe(isMended);
+  expect(findingOf('coredns-on-one-node', snapshot).repair !== undefined).toBe(isRepaired);
 });
 
 it('a flag that runs on a machine it is not of is left to a person, machine by machine', () => {

@@ -21,7 +21,7 @@ export const sharedAdvertiseAddressRule = defineAuditRule({
   title: "kubeadm-config gives one machine's advertise-address to every API server",
   why: "kubeadm gives extraArgs to each control plane that joins or is upgraded, and they override the node's own address. The service kubernetes then leads to only one machine. If that machine fails, CoreDNS, metrics-server and all other pods lose the API",
   fix: "first remove advertise-address from apiServer.extraArgs in the ConfigMap kube-system/kubeadm-config. Then write each control plane's own address into its kube-apiserver manifest, one after another. Each time, wait for /readyz and for the endpoint of the service kubernetes",
-  isMended: true,
+  isRepaired: true,
   judge: (view) => {
     const shared = sharedAdvertiseAddress(view);
     if (shared === undefined) return [];
@@ -37,7 +37,7 @@ export const sharedAdvertiseAddressRule = defineAuditRule({
           }),
           ...(view.cluster === undefined || nodes.length === 0 ? [] : [`endpoints of default/kubernetes: ${view.cluster.apiEndpoints.join(', ') || 'none'}`]),
         ],
-        repair: { kind: 'own-flag', component: 'kube-apiserver', flag: FLAG, shared: [shared.place], ...toMend(view) },
+        repair: { kind: 'own-flag', component: 'kube-apiserver', flag: FLAG, shared: [shared.place], ...toRepair(view) },
       },
     ];
   },
@@ -49,7 +49,7 @@ function ownWords(machine: Machine): string {
 }
 
 /** Control planes that advertise another machine's address, with the right one. */
-function toMend(view: AuditView): { readonly nodes: readonly NodeValue[]; readonly disputed: readonly DisputedValue[] } {
+function toRepair(view: AuditView): { readonly nodes: readonly NodeValue[]; readonly disputed: readonly DisputedValue[] } {
   const wrong = view.controlPlanes.flatMap((machine) => {
     const setting = settingOf(componentOn(machine, 'kube-apiserver'), FLAG);
     if (setting === undefined || machine.addresses.includes(setting.value)) return [];

@@ -8,7 +8,7 @@ export const sharedBindAddress = defineAuditRule({
   title: "kubeadm-config gives one machine's bind-address to every control plane",
   why: 'other machines cannot bind that address. On the next control plane that joins or is upgraded, the API server does not start',
   fix: 'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. If one node needs it, set it only there, with a kubeadm patch',
-  isMended: true,
+  isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) => leakedArgs(view, ({ flag }) => flag === 'bind-address').map((leak) => complainOfLeak(view, leak)),
 });

@@ -9,7 +9,7 @@ export const sharedEtcdEndpoints = defineAuditRule({
   title: 'kubeadm-config has an outdated list of etcd members',
   why: 'every control plane that joins or is upgraded gets this list for its API server. Requests wait for removed members. If members are missing, the API server fails when the listed ones fail',
   fix: 'write the client URLs of the current members into etcd.external.endpoints in the ConfigMap kube-system/kubeadm-config',
-  isMended: true,
+  isRepaired: true,
   grades: 'a warning if the list only lacks members',
   judge: (view) => {
     const listed = listAt(view, KUBEADM, 'etcd.external.endpoints');

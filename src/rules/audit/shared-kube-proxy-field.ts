@@ -14,7 +14,7 @@ export const sharedKubeProxyField = defineAuditRule({
   title: "the shared kube-proxy configuration contains one machine's value",
   why: 'all nodes use this configuration. On other nodes, kube-proxy uses an address or an interface that does not exist there, and node ports or masquerading do not work',
   fix: 'clear the field in config.conf of the ConfigMap kube-system/kube-proxy (for detectLocal, choose a detectLocalMode that fits every machine), then restart the DaemonSet kube-proxy',
-  isMended: true,
+  isRepaired: true,
   judge: (view) =>
     valuesOf(view, KUBE_PROXY).flatMap((field) => {
       // The rule hostname-override-shared reports that field.

@@ -26,7 +26,7 @@ export const sharedKubeletField = defineAuditRule({
   title: "the shared kubelet configuration contains one machine's value",
   why: 'each node that joins or is upgraded uses this value. It pretends to be that machine, or its kubelet does not start, because it lacks that address or those processors',
   fix: "remove the field from the ConfigMap kube-system/kubelet-config. Set it only on that machine, with a kubeadm patch of the kubelet's configuration",
-  isMended: true,
+  isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) =>
     valuesOf(view, KUBELET).flatMap((field) => {

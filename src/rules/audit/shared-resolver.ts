@@ -12,7 +12,7 @@ export const sharedResolver = defineAuditRule({
   title: "the shared kubelet configuration names one machine's resolver file",
   why: 'machines without systemd-resolved do not have that file. If such a machine joins, its kubelet cannot create pods, or pods cannot resolve names outside the cluster',
   fix: "set resolvConf in the ConfigMap kube-system/kubelet-config to /etc/resolv.conf. Set the file of systemd-resolved only on machines that have it, with a kubeadm patch of the kubelet's configuration",
-  isMended: true,
+  isRepaired: true,
   grades: 'an error if a kubelet uses a file that its machine lacks, a notice if all machines have it',
   judge: (view) => {
     const shared = sharedValueAt(view, KUBELET, 'resolvConf');

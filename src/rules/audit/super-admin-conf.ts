@@ -10,7 +10,7 @@ export const superAdminConf = defineAuditRule({
   title: 'super-admin.conf is on a machine',
   why: 'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. It also makes one control plane differ from the others',
   fix: 'delete the file. If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
-  isMended: true,
+  isRepaired: true,
   judge: (view) => {
     const files = seenMachines(view).flatMap((machine) => (superAdminMounts(machine).length > 0 ? [] : superAdminFiles(machine).map((path) => ({ node: machine.name, path }))));
     const [first, ...others] = files;

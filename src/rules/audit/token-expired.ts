@@ -7,7 +7,7 @@ export const tokenExpired = defineAuditRule({
   title: 'expired bootstrap tokens still exist',
   why: 'the controller manager deletes expired tokens. If they still exist, its token cleaner does not run, and other tokens will stay too',
   fix: 'run kubeadm token delete ID, and check that --controllers of kube-controller-manager contains tokencleaner',
-  isMended: true,
+  isRepaired: true,
   judge: ({ cluster, now }) => {
     if (cluster?.tokens.state !== 'known') return [];
     const expired = cluster.tokens.value.filter(({ expires }) => expires !== undefined && Date.parse(expires) < now.getTime() - TOLERANCE_MS);

@@ -7,7 +7,7 @@ export const workloadRestartDue = defineAuditRule({
   title: 'a workload may still use an old configuration',
   why: 'a repair changed a ConfigMap, but ended before it restarted the pods that read it. They still use the old content',
   fix: 'run kubectl -n kube-system rollout restart KIND NAME, then remove the annotation kubewright.dev/restart-due',
-  isMended: true,
+  isRepaired: true,
   judge: ({ cluster }) =>
     Object.entries(cluster?.workloads ?? {}).flatMap(([workload, { restartDue }]) =>
       restartDue === undefined

@@ -1,4 +1,4 @@
-import type { Cause, CauseRule, FailureScene } from './cause.ts';
+import type { Cause, CauseRule, FailureEvidence } from './cause.ts';
 import { containerEndsCause } from './container-ends-cause.ts';
 import { diskFullCause } from './disk-full-cause.ts';
 import { kubeletFlagsCause } from './kubelet-flags-cause.ts';
@@ -32,11 +32,11 @@ export const causeRules: readonly CauseRule[] = [
 const MOST_SEEN = 3;
 
 /** Returns the most certain cause that any of the nodes shows, or undefined. */
-export function findCause(scenes: readonly FailureScene[], rules: readonly CauseRule[] = causeRules): Cause | undefined {
+export function findCause(allEvidence: readonly FailureEvidence[], rules: readonly CauseRule[] = causeRules): Cause | undefined {
   for (const { code, remedy, explain } of rules) {
-    for (const scene of scenes) {
-      const found = explain(scene);
-      if (found !== undefined) return { code, node: scene.node, what: found.what, remedy: found.remedy ?? remedy, seen: (found.seen ?? []).slice(-MOST_SEEN) };
+    for (const evidence of allEvidence) {
+      const found = explain(evidence);
+      if (found !== undefined) return { code, node: evidence.node, what: found.what, remedy: found.remedy ?? remedy, seen: (found.seen ?? []).slice(-MOST_SEEN) };
     }
   }
   return undefined;

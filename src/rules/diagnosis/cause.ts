@@ -1,7 +1,7 @@
 import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
 
 /** A failure, as one node shows it. */
-export interface FailureScene {
+export interface FailureEvidence {
   readonly node: string;
   /** The error and the last lines of the failed script. Empty for a node on which it did not run. */
   readonly output: readonly string[];
@@ -33,5 +33,5 @@ export interface CauseRule {
   readonly meaning: string;
   /** Imperative, for a person at a shell. */
   readonly remedy: string;
-  readonly explain: (scene: FailureScene) => Explanation | undefined;
+  readonly explain: (evidence: FailureEvidence) => Explanation | undefined;
 }

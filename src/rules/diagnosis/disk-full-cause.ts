@@ -11,10 +11,10 @@ export const diskFullCause: CauseRule = {
   code: 'disk-full',
   meaning: 'a disk of the node is full, or has no inodes left',
   remedy: 'free space there, or give it a larger disk, then run the command again',
-  explain: (scene) => {
-    const { node, facts } = scene;
-    const own = findWords(scene, ['output'], FULL);
-    const found = own ?? findWords(scene, ['kubelet', 'runtime', 'containers'], FULL);
+  explain: (evidence) => {
+    const { node, facts } = evidence;
+    const own = findWords(evidence, ['output'], FULL);
+    const found = own ?? findWords(evidence, ['kubelet', 'runtime', 'containers'], FULL);
     const pressure = facts.conditions.find((condition) => condition.node === node && condition.type === 'DiskPressure');
     if (found === undefined && pressure === undefined) return undefined;
     const paths = found?.line.match(/\/(?:etc|opt|run|tmp|usr|var)[^\s:"'\\,]*/g) ?? [];
@@ -23,7 +23,7 @@ export const diskFullCause: CauseRule = {
     if (own === undefined && pressure === undefined && !isShort(place, facts)) return undefined;
     return {
       what: words(node, place, facts),
-      seen: found === undefined ? [`DiskPressure: ${pressure?.message ?? ''}`] : scene.output.includes(found.line) ? [] : [found.line],
+      seen: found === undefined ? [`DiskPressure: ${pressure?.message ?? ''}`] : evidence.output.includes(found.line) ? [] : [found.line],
     };
   },
 };

@@ -1,5 +1,5 @@
 import type { ClusterWarning } from '../../facts/diagnosis/trouble-facts.ts';
-import type { CauseRule, Explanation, FailureScene } from './cause.ts';
+import type { CauseRule, Explanation, FailureEvidence } from './cause.ts';
 
 const LIST_WEBHOOKS = 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
 
@@ -31,11 +31,11 @@ export const podsRejectedCause: CauseRule = {
   code: 'pods-rejected',
   meaning: 'a webhook, a quota or a policy of the cluster rejects pods or other objects',
   remedy: 'change what rejects them, then run the command again',
-  explain: (scene) => explainWarnings(scene) ?? explainOutput(scene),
+  explain: (evidence) => explainWarnings(evidence) ?? explainOutput(evidence),
 };
 
 /** Explains why the control plane could not create the pods of a workload. */
-function explainWarnings({ facts }: FailureScene): Explanation | undefined {
+function explainWarnings({ facts }: FailureEvidence): Explanation | undefined {
   const failed = facts.warnings.filter(({ reason }) => reason.startsWith('FailedCreate')).toReversed();
   for (const warning of failed) {
     const explained = rejectionIn(warning.message, `the pods of ${warning.object}`);
@@ -45,7 +45,7 @@ function explainWarnings({ facts }: FailureScene): Explanation | undefined {
 }
 
 /** Explains why the step itself could not create an object. */
-function explainOutput({ output }: FailureScene): Explanation | undefined {
+function explainOutput({ output }: FailureEvidence): Explanation | undefined {
   for (const line of output.toReversed()) {
     const explained = rejectionIn(line, 'what kubewright applies');
     if (explained !== undefined) return explained;

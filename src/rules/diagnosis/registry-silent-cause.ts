@@ -14,12 +14,12 @@ export const registrySilentCause: CauseRule = {
   code: 'registry-silent',
   meaning: 'a registry or a mirror from which the node pulls images does not answer',
   remedy: 'start it, or set another one in spec.registries, then run the command again',
-  explain: (scene) => {
-    const failed = findWords(scene, SOURCES, REGISTRY);
+  explain: (evidence) => {
+    const failed = findWords(evidence, SOURCES, REGISTRY);
     if (failed === undefined) return undefined;
-    const mirror = findWords(scene, ['output', 'runtime'], MIRROR);
+    const mirror = findWords(evidence, ['output', 'runtime'], MIRROR);
     const [host, why] = mirror === undefined ? [failed.words[1], failed.words[2]] : [mirror.words[2], mirror.words[1]];
-    const what = `${mirror === undefined ? 'registry' : 'registry mirror'} ${host} does not answer ${scene.node}: ${why}`;
-    return { what, seen: [failed, ...(mirror === undefined ? [] : [mirror])].map(({ line }) => line).filter((line) => !scene.output.includes(line)) };
+    const what = `${mirror === undefined ? 'registry' : 'registry mirror'} ${host} does not answer ${evidence.node}: ${why}`;
+    return { what, seen: [failed, ...(mirror === undefined ? [] : [mirror])].map(({ line }) => line).filter((line) => !evidence.output.includes(line)) };
   },
 };

@@ -1,5 +1,5 @@
 import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
-import type { CauseRule, Explanation, FailureScene } from './cause.ts';
+import type { CauseRule, Explanation, FailureEvidence } from './cause.ts';
 
 /** Where to search for a text. `output` is the output of the failed script. */
 export type Source = 'output' | 'kubelet' | 'runtime' | 'containers';
@@ -17,7 +17,7 @@ export interface Found {
 }
 
 /** Returns the newest matching line from the first source that has one. Escaped quotes are replaced by plain ones first. */
-export function findWords({ output, facts }: FailureScene, sources: readonly Source[], pattern: RegExp): Found | undefined {
+export function findWords({ output, facts }: FailureEvidence, sources: readonly Source[], pattern: RegExp): Found | undefined {
   for (const source of sources) {
     const lines = source === 'output' ? output : linesOf[source](facts);
     for (const line of lines.toReversed()) {
@@ -37,11 +37,11 @@ export interface TextCause extends Omit<CauseRule, 'explain'> {
 
 /** Defines a cause that programs report themselves, in a text that does not change. */
 export function defineTextCause({ in: sources, pattern, say, ...rule }: TextCause): CauseRule {
-  const explain = (scene: FailureScene): Explanation | undefined => {
-    const found = findWords(scene, sources, pattern);
+  const explain = (evidence: FailureEvidence): Explanation | undefined => {
+    const found = findWords(evidence, sources, pattern);
     if (found === undefined) return undefined;
     const [, ...groups] = found.words;
-    return { what: say(scene.node, ...groups.map((group) => group ?? '')), seen: scene.output.includes(found.line) ? [] : [found.line] };
+    return { what: say(evidence.node, ...groups.map((group) => group ?? '')), seen: evidence.output.includes(found.line) ? [] : [found.line] };
   };
   return { ...rule, explain };
 }

@@ -1,9 +1,9 @@
-import type { FailureScene } from './cause.ts';
+import type { FailureEvidence } from './cause.ts';
 
 const SERVICES = ['containerd.service', 'kubelet.service'];
 
 /** Describes a node when no cause is known: the state of its services, their last log lines, and the containers that ended. */
-export function troubleLines({ node, facts: { services, kubeletLog, runtimeLog, ended } }: FailureScene): readonly string[] {
+export function troubleLines({ node, facts: { services, kubeletLog, runtimeLog, ended } }: FailureEvidence): readonly string[] {
   const states = SERVICES.flatMap((name) => {
     const state = services[name];
     return state === undefined || state.load === 'not-found' ? [] : [`${name} is ${state.active}`];

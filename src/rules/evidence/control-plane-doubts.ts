@@ -1,4 +1,4 @@
-import { compareAuthorities, controlPlaneLanes, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Hosts, ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -18,7 +18,7 @@ interface Seen {
 
 /** Finds nodes that kubewright does not ask about the cluster, because their files are suspicious. Pure. */
 export function doubtsAbout(nodes: readonly ListedNode[], { hosts }: Seen): readonly Doubt[] {
-  const { trusted, differing, partial } = compareAuthorities(hosts, controlPlaneLanes(nodes));
+  const { trusted, differing, partial } = compareAuthorities(hosts, controlPlaneIds(nodes));
   const others = trusted.join(', ');
   return [
     ...pretendersAmong(nodes, { hosts }).map((node) => ({
@@ -55,5 +55,5 @@ export function pretendersAmong(nodes: readonly ListedNode[], { hosts }: Seen): 
 
 /** Explains why no control plane may answer for the cluster: no CA has a majority. */
 export function splitWords(split: readonly (readonly string[])[]): string {
-  return `the control planes disagree about the cluster's CA (${CLUSTER_CA}): ${split.map((lanes) => lanes.join(', ')).join(' against ')}`;
+  return `the control planes disagree about the cluster's CA (${CLUSTER_CA}): ${split.map((hostIds) => hostIds.join(', ')).join(' against ')}`;
 }

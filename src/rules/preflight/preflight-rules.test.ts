@@ -6,7 +6,7 @@ import { KUBEADM_TRACES } from '../../facts/kubernetes-paths.ts';
 import { preflightText, preflightWith } from '../../facts/testing/recorded-preflight.ts';
 import { parsePreflight } from '../../facts/preflight/parse-preflight.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { preflightNodes, readyHost, readyInput, withFact, withPreflight, withMachine, withNetwork } from '../testing/preflight-bare.ts';
 import { preflightCases } from '../testing/preflight-cases.ts';
 import { harmlessLeftovers, leftoverCases } from '../testing/preflight-leftover-cases.ts';
@@ -24,7 +24,7 @@ function members(names: readonly string[], change: Partial<ClusterFacts> = {}): 
   );
   const controlPlanes = names.filter((name) => name.startsWith('cp-'));
   const cluster: ClusterFacts = {
-    ...{ via: laneId('cp-1'), uid: 'u', version: 'v1.36.3', nodes, configMaps: {}, apiEndpoints: [], workloads: {}, bootstrapTokens: [] },
+    ...{ via: toHostId('cp-1'), uid: 'u', version: 'v1.36.3', nodes, configMaps: {}, apiEndpoints: [], workloads: {}, bootstrapTokens: [] },
     etcdMembers: known(controlPlanes.map((name) => memberFact(name))),
     ...change,
   };
@@ -34,7 +34,7 @@ function members(names: readonly string[], change: Partial<ClusterFacts> = {}): 
     // On a member, its own components use the ports, and its directories contain files.
     const preflight = preflightWith(['', 'prepared|yes\nremain|/etc/kubernetes/pki/ca.crt\nsocket|tcp LISTEN 0 5 *:10250 *:* users:(("kubelet",pid=7,fd=3))']);
     const host = readyHost(node, isMember ? preflight : undefined);
-    return [laneId(node.name), known(isMember ? { ...host, files: { ...host.files, ...files }, hasEtcdData: node.role === 'control-plane' } : host)] as const;
+    return [toHostId(node.name), known(isMember ? { ...host, files: { ...host.files, ...files }, hasEtcdData: node.role === 'control-plane' } : host)] as const;
   });
   return { ...readyInput, snapshot: { hosts: Object.fromEntries(hosts), cluster: known(cluster) } };
 }
@@ -103,7 +103,7 @@ describe('what is the own of the cluster', () => {
 
   it('and unreached does not keep others from going on', () => {
     const input = members(['cp-1', 'cp-2', 'cp-3', 'w-1']);
-    const lost = { ...input, snapshot: { ...input.snapshot, hosts: { ...input.snapshot.hosts, [laneId('w-1')]: unknown('it is off') } } };
+    const lost = { ...input, snapshot: { ...input.snapshot, hosts: { ...input.snapshot.hosts, [toHostId('w-1')]: unknown('it is off') } } };
     expect(preflightFindings(lost)).toEqual({ findings: [], unknown: [{ node: 'w-1', what: 'the machine', why: 'it is off' }] });
   });
 
@@ -228,7 +228,7 @@ describe('rules', () => {
         isTried: fc.boolean(),
       })
       .map(({ hosts, cluster, isTried }): PreflightInput => {
-        const snapshot = { hosts: Object.fromEntries(preflightNodes.map(({ name }, index) => [laneId(name), hosts[index] ?? unknown('none')])), cluster };
+        const snapshot = { hosts: Object.fromEntries(preflightNodes.map(({ name }, index) => [toHostId(name), hosts[index] ?? unknown('none')])), cluster };
         return { ...readyInput, snapshot, network: isTried ? readyInput.network : undefined };
       });
     fc.assert(

@@ -7,7 +7,7 @@ import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { ExpectedCluster, ExpectedNode } from '../verify/expected-cluster.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
 
@@ -145,7 +145,7 @@ const CONFIG_MAPS = foreignObjects({
 });
 
 export const healthyClusterFacts: ClusterFacts = {
-  via: laneId('cp-1'),
+  via: toHostId('cp-1'),
   uid: '1b4e28ba',
   version: 'v1.36.3',
   nodes: Object.fromEntries(healthyExpected.nodes.map((node) => [node.name, nodeFact(node)])),
@@ -196,7 +196,7 @@ export const healthyPodView: PodViewFacts = {
 export const healthyInput: VerifyInput = {
   expected: healthyExpected,
   parts: plainLists(),
-  snapshot: { hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [laneId(node.name), known(healthyHost(node))])), cluster: known(healthyClusterFacts) },
+  snapshot: { hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [toHostId(node.name), known(healthyHost(node))])), cluster: known(healthyClusterFacts) },
   reach: Object.fromEntries(healthyExpected.nodes.map(({ name }) => [name, known(healthyReach)])),
   podView: known(healthyPodView),
   now: new Date('2026-06-01T00:00:00Z'),
@@ -207,7 +207,7 @@ export function withHost(name: string, change: (host: HostFacts) => Partial<Host
   const node = healthyExpected.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) throw new Error(`no node ${name}`);
   const host = healthyHost(node);
-  const hosts = { ...healthyInput.snapshot.hosts, [laneId(name)]: known({ ...host, ...change(host) }) };
+  const hosts = { ...healthyInput.snapshot.hosts, [toHostId(name)]: known({ ...host, ...change(host) }) };
   return { ...healthyInput, snapshot: { ...healthyInput.snapshot, hosts } };
 }
 

@@ -7,7 +7,7 @@ import type { Observed } from '../../facts/observed.ts';
 import { preflightWith } from '../../facts/testing/recorded-preflight.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
 import { preflightProbes } from '../preflight/preflight-rules.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
@@ -53,7 +53,7 @@ function networkOf(name: string): NetworkFacts {
 export const readyInput: PreflightInput = {
   wide: {
     endpoint: { host: 'api.demo.kubewright.internal', port: 7443 },
-    network: { podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
+    network: { plugin: 'flannel', podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
   },
   parts: plainLists(),
   nodes: preflightNodes,
@@ -61,7 +61,7 @@ export const readyInput: PreflightInput = {
   packages: { from: 'mirror' },
   kubeletFlags: flags136.kubelet,
   snapshot: {
-    hosts: Object.fromEntries(preflightNodes.map((node) => [laneId(node.name), known(readyHost(node))])),
+    hosts: Object.fromEntries(preflightNodes.map((node) => [toHostId(node.name), known(readyHost(node))])),
     cluster: unknown('no machine that was reached is a control plane'),
   },
   network: Object.fromEntries(preflightNodes.map(({ name }) => [name, known(networkOf(name))])),
@@ -69,7 +69,7 @@ export const readyInput: PreflightInput = {
 
 /** The same, with the facts of one machine replaced. */
 export function withFact(name: string, fact: Observed<HostFacts>): PreflightInput {
-  return { ...readyInput, snapshot: { ...readyInput.snapshot, hosts: { ...readyInput.snapshot.hosts, [laneId(name)]: fact } } };
+  return { ...readyInput, snapshot: { ...readyInput.snapshot, hosts: { ...readyInput.snapshot.hosts, [toHostId(name)]: fact } } };
 }
 
 /** The same, with some facts of one machine changed. */

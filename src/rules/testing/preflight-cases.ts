@@ -28,9 +28,9 @@ const ALL_PACKAGES: Readonly<Record<string, string>> = Object.fromEntries(hostPa
 
 /** One machine lacks this package, and the others have all. */
 function withoutPackage(name: string, lacking: string): PreflightInput {
-  const hosts = Object.entries(readyInput.snapshot.hosts).map(([lane, fact]) => {
-    const packages = lane === name ? { ...ALL_PACKAGES, [lacking]: undefined } : ALL_PACKAGES;
-    return [lane, fact.state === 'known' ? { ...fact, value: { ...fact.value, packages } } : fact] as const;
+  const hosts = Object.entries(readyInput.snapshot.hosts).map(([hostId, fact]) => {
+    const packages = hostId === name ? { ...ALL_PACKAGES, [lacking]: undefined } : ALL_PACKAGES;
+    return [hostId, fact.state === 'known' ? { ...fact, value: { ...fact.value, packages } } : fact] as const;
   });
   return { ...readyInput, snapshot: { ...readyInput.snapshot, hosts: Object.fromEntries(hosts) } };
 }

@@ -146,7 +146,7 @@ export const distributionReports: readonly (readonly [what: string, input: Prefl
 /** The other machines have every package. */
 function withInstalled(input: PreflightInput): PreflightInput {
   const hosts = Object.entries(input.snapshot.hosts).map(
-    ([lane, fact]) => [lane, lane === 'w-1' || fact.state !== 'known' ? fact : { ...fact, value: { ...fact.value, packages: installed } }] as const,
+    ([hostId, fact]) => [hostId, hostId === 'w-1' || fact.state !== 'known' ? fact : { ...fact, value: { ...fact.value, packages: installed } }] as const,
   );
   return { ...input, snapshot: { ...input.snapshot, hosts: Object.fromEntries(hosts) } };
 }

@@ -1,4 +1,4 @@
-import { compareAuthorities, controlPlaneLanes } from '../../facts/decisions/control-plane-authorities.ts';
+import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { doubtsAbout, splitWords } from '../evidence/control-plane-doubts.ts';
@@ -13,7 +13,7 @@ export const controlPlaneAuthority: VerifyRule = defineRule({
   why: 'clients and nodes that trust one CA reject the API servers of the other. An attacker on one machine may also pretend to be the cluster',
   fix: 'find out which of them was changed, and by whom',
   judge: ({ snapshot, expected: { nodes } }: VerifyInput) => {
-    const listed = controlPlaneLanes(nodes);
+    const listed = controlPlaneIds(nodes);
     const { split } = compareAuthorities(snapshot.hosts, listed);
     return [
       ...listed.flatMap((node) => judgeSeen(hostOfNode(snapshot, node), { node, what: CLUSTER_CA }, () => [])),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NO_FEATURES } from '../../model/features.ts';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
 import { unknown } from '../../plan/fact.ts';
-import { laneId } from '../../plan/plan.ts';
+import { toHostId } from '../../plan/plan.ts';
 import { withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
 import { healthyExpected, healthyInput, healthyPodView, withCluster, withHost } from '../testing/healthy-snapshot.ts';
@@ -76,7 +76,7 @@ describe('what could not be seen', () => {
   });
 
   it('is told once for each reason', () => {
-    const { unknown: unseen } = verifyFindings({ ...healthyInput, snapshot: { ...healthyInput.snapshot, hosts: { ...healthyInput.snapshot.hosts, [laneId('w-1')]: lost } } });
+    const { unknown: unseen } = verifyFindings({ ...healthyInput, snapshot: { ...healthyInput.snapshot, hosts: { ...healthyInput.snapshot.hosts, [toHostId('w-1')]: lost } } });
     expect(unseen).toEqual([
       { node: 'w-1', what: 'services, arguments of the kubelet, kubeconfigs, hosts files, /etc/kubernetes/super-admin.conf, certificates', why: 'nobody answered' },
     ]);
@@ -117,7 +117,7 @@ describe('the identity proof of one node', () => {
   });
 
   it('needs no other host and no other node', () => {
-    const hosts = { [laneId('cp-1')]: healthyInput.snapshot.hosts[laneId('cp-1')]! };
+    const hosts = { [toHostId('cp-1')]: healthyInput.snapshot.hosts[toHostId('cp-1')]! };
     const { cluster } = withCluster({ apiEndpoints: ['10.0.0.1'], nodes: {} }).snapshot;
     expect(identityFindings('cp-1', { expected: healthyExpected, snapshot: { hosts, cluster } })).toEqual(nothing);
   });

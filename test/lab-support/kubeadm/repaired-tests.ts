@@ -9,14 +9,14 @@ import { offerName } from '../probe-pods.ts';
 import { allGood } from '../samples.ts';
 import type { Sample, Watched } from '../samples.ts';
 import { joinFirstAgain, joinWorkerAgain } from './join-again.ts';
-import { failuresOf, mend, nameInPods, removeWatched, unexplained } from './story-tests.ts';
+import { failuresOf, repair, nameInPods, removeWatched, unexplained } from './story-tests.ts';
 import { advertised, apiEndpoints, awaitWell, tellAgain } from './story.ts';
 import type { Story } from './story.ts';
 
 const AFTERWARDS = 'made-afterwards';
 const NEWS_MS = 30_000;
 
-export interface MendedStory {
+export interface RepairedStory {
   readonly storyOf: () => Story;
   /** Codes that the audit found before. It must not find them after the repair. */
   readonly codes: readonly string[];
@@ -25,7 +25,7 @@ export interface MendedStory {
 }
 
 /** Starts from the beginning again. Runs `audit --fix` while the cluster is used, then removes the first control plane in the same way. This time, no client may notice. */
-export function mendedTests({ storyOf, codes, more }: MendedStory): void {
+export function repairedTests({ storyOf, codes, more }: RepairedStory): void {
   let fix: Watched<Ended>;
   let audited: Audited;
   let remaining: Remaining;
@@ -33,7 +33,7 @@ export function mendedTests({ storyOf, codes, more }: MendedStory): void {
   beforeAll(async () => {
     await tellAgain();
     remaining = await awaitWell(storyOf(), storyOf().cluster.machines);
-    fix = await mend(storyOf(), remaining);
+    fix = await repair(storyOf(), remaining);
     audited = await auditedFrom(storyOf().worker);
   });
 

@@ -22,7 +22,7 @@ const METRICS = 'kubectl top nodes';
 const OF_SERVER = 'the API server';
 
 /** Runs `audit --fix` while pods and machines use the service of the API and DNS. Meanwhile, each API server is asked directly. */
-export async function mend({ first, controlPlanes, worker, cluster }: Story, { pods }: Remaining): Promise<Watched<Ended>> {
+export async function repair({ first, controlPlanes, worker, cluster }: Story, { pods }: Remaining): Promise<Watched<Ended>> {
   const { machines } = cluster;
   const attempts: readonly (readonly [string, Attempt])[] = [
     ...machines.map((machine) => [`${BY_SERVICE}, ${machine.name}`, () => askApiService(machine)] as const),
@@ -76,13 +76,13 @@ export function unexplained({ samples }: Watched<unknown>): readonly string[] {
  * client-go gives up a connection to a lost machine. Any failed question about the cluster in that minute fails the test.
  */
 export async function removeWatched(
-  { first, witness, operator }: Pick<Story, 'first' | 'witness' | 'operator'>,
+  { first, observer, operator }: Pick<Story, 'first' | 'observer' | 'operator'>,
   remaining: Remaining,
   inThatMinute: () => Promise<void>,
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const attempts = everythingOf(remaining);
   const paceMs = everyMs();
-  const { samples } = await sampleDuring(() => removeControlPlane({ victim: first, witness, operator }), paceMs, attempts);
+  const { samples } = await sampleDuring(() => removeControlPlane({ victim: first, observer, operator }), paceMs, attempts);
   report(`while ${first.name} is removed`, samples);
   const [afterwards] = await Promise.all([sampleAll(AFTERWARDS_MS, paceMs, attempts), inThatMinute()]);
   report(`${first.name} removed`, afterwards);

@@ -19,12 +19,12 @@ export interface Story {
   /** The control plane on which init ran. It will be removed. */
   readonly first: Machine;
   /** A control plane that stays in the cluster. */
-  readonly witness: Machine;
+  readonly observer: Machine;
   readonly controlPlanes: readonly Machine[];
   readonly worker: Machine;
   /** All machines except the first. */
   readonly others: readonly Machine[];
-  /** Uses the witness. */
+  /** Uses the observer. */
   readonly operator: OperatorKubectl;
 }
 
@@ -35,9 +35,9 @@ export async function beginStory(flaw: Flaw, directory: string): Promise<Story> 
   await saveLab(STORY_LAB);
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const first = controlPlanes[0]!;
-  const witness = controlPlanes[1]!;
+  const observer = controlPlanes[1]!;
   const worker = machines.find(({ role }) => role === 'worker')!;
-  return { cluster, first, witness, controlPlanes, worker, others: machines.filter(({ name }) => name !== first.name), operator: await operatorBy(cluster, witness) };
+  return { cluster, first, observer, controlPlanes, worker, others: machines.filter(({ name }) => name !== first.name), operator: await operatorBy(cluster, observer) };
 }
 
 /** Restores the saved state. */

@@ -5,9 +5,9 @@ import { withSteps } from '../milestones.ts';
 
 /** Nodes that join take over the shared settings, so these must first work on the members. Nodes that leave and join again get their settings when they join. */
 export function changeSettings(
-  { scene, staying }: Deployment,
+  { planning, staying }: Deployment,
   reached: Reached<'api' | 'prepared' | 'addresses' | 'kubeProxy' | 'proofs'>,
 ): Reached<'settings' | 'proofs' | 'certificates'> {
-  const settings = planSettings(scene, staying, reached);
+  const settings = planSettings(planning, staying, reached);
   return { settings, proofs: withSteps(reached.proofs, settings.proofs), certificates: settings.certificates };
 }

@@ -5,7 +5,7 @@ import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../removal/moving-control-planes.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
 import { planNodeSettings, planReturn } from '../../nodes/plan-node-settings.ts';
-import type { Scene } from '../planning.ts';
+import type { Planning } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { arrivalsOf, proxiesOf } from '../milestones.ts';
@@ -13,25 +13,25 @@ import { arrivalsOf, proxiesOf } from '../milestones.ts';
 type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 
 /** Drafts the labels and taints of a node, once it has its Node object. */
-export function planLabels(scene: Scene, context: NodeContext, { api, repairs, joins, proofs }: Joined): SomeStep {
+export function planLabels(planning: Planning, context: NodeContext, { api, repairs, joins, proofs }: Joined): SomeStep {
   const { name } = context.node;
-  return planNodeSettings(scene, context, [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))]);
+  return planNodeSettings(planning, context, [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))]);
 }
 
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
-  { scene, concerned }: Deployment,
+  { planning, concerned }: Deployment,
   reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'addons' | 'addresses' | 'certificates'>,
 ): Reached<'labels' | 'certificates'> {
   const { api, addons, addresses, joins, proofs } = reached;
-  planFinalAddresses(scene, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
-  const labels = byNode(concerned, (context) => reached.labels.get(context.node.name) ?? planLabels(scene, context, reached));
-  for (const context of concerned) planReturn(scene, context, api);
-  for (const context of concerned) planTidy(scene, context);
+  planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
+  const labels = byNode(concerned, (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached));
+  for (const context of concerned) planReturn(planning, context, api);
+  for (const context of concerned) planTidy(planning, context);
   const certificates = byNode(concerned, (context) => {
     const { name } = context.node;
     // The wait occupies a control plane, so its work for the add-ons comes first.
-    return reached.certificates.get(name) ?? planCertificate(scene, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all));
+    return reached.certificates.get(name) ?? planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all));
   });
   return { labels, certificates };
 }

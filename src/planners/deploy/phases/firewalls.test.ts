@@ -33,7 +33,7 @@ function running(cluster: Cluster, firewall: Firewall): Snapshot {
   }));
 }
 
-const plus = (living: Snapshot, cluster: Cluster, firewall: Firewall): Snapshot => ({ ...living, hosts: { ...stock(cluster, firewall).hosts, ...living.hosts } });
+const plus = (deployed: Snapshot, cluster: Cluster, firewall: Firewall): Snapshot => ({ ...deployed, hosts: { ...stock(cluster, firewall).hosts, ...deployed.hosts } });
 
 function changesIn({ steps }: DeployPlan): Readonly<Record<string, FirewallRulesAction>> {
   return Object.fromEntries(steps.flatMap(({ id, actions }) => actions.flatMap(({ action }) => (action.kind === 'firewall-rules' ? [[id, action]] : []))));
@@ -44,7 +44,7 @@ const CONTROL_PLANES = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 
 describe.each(firewalls)('with %s', (firewall) => {
   const cluster = fileOf(plainEntry.nodes);
-  const living = running(cluster, firewall);
+  const deployed = running(cluster, firewall);
 
   it('a new cluster admits etcd only from control planes, also within the networks of the nodes', () => {
     const wide = fileOf(plainEntry.nodes, NETWORK);
@@ -57,13 +57,13 @@ describe.each(firewalls)('with %s', (firewall) => {
     expect(changes['cp-2/prepare']?.add).toEqual([...kubelet, ...etcd, '6443/tcp from 0.0.0.0/0', ...rest]);
   });
 
-  it('the second run changes nothing', () => expect(planOf(cluster, living).steps).toEqual([]));
+  it('the second run changes nothing', () => expect(planOf(cluster, deployed).steps).toEqual([]));
 
-  it('a file without the key leaves the rules as they are', () => expect(planOf(clusterOf(plainEntry), living).steps).toEqual([]));
+  it('a file without the key leaves the rules as they are', () => expect(planOf(clusterOf(plainEntry), deployed).steps).toEqual([]));
 
   it('all members admit a node before it joins', () => {
     const more = fileOf([...plainEntry.nodes, node('cp-4', '10.0.0.14')]);
-    const plan = planOf(more, plus(living, more, firewall));
+    const plan = planOf(more, plus(deployed, more, firewall));
     expect(changesIn(plan)['cp-1/firewall']?.add).toContain('2380/tcp from 10.0.0.14');
     expect(changesIn(plan)['w-1/firewall']?.add).toEqual(['10250/tcp from 10.0.0.14', '7444/tcp from 10.0.0.14', '8472/udp from 10.0.0.14']);
     expect(needsOf(plan, 'cp-4/join')).toEqual(expect.arrayContaining(['cp-1/firewall', 'cp-2/firewall', 'cp-3/firewall', 'w-1/firewall']));
@@ -77,7 +77,7 @@ describe.each(firewalls)('with %s', (firewall) => {
 
   it('a control plane and its replacement admit each other, until the old one has left', () => {
     const replaced = fileOf([...plainEntry.nodes.filter(({ name }) => name !== 'cp-3'), node('cp-4', '10.0.0.14')]);
-    const plan = planOf(replaced, plus(departing(living, 'cp-3'), replaced, firewall));
+    const plan = planOf(replaced, plus(departing(deployed, 'cp-3'), replaced, firewall));
     const changes = changesIn(plan);
     expect(changes['cp-3/firewall']?.add).toContain('2380/tcp from 10.0.0.14');
     expect(nodeBytes({ ...plan, steps: plan.steps.filter(({ id }) => id === 'cp-3/firewall') }, 'cp-3')).toEqual([]);
@@ -89,7 +89,7 @@ describe.each(firewalls)('with %s', (firewall) => {
   });
 
   it('fewer clients of the API take effect after the nodes have their own rules', () => {
-    const plan = planOf(fileOf(plainEntry.nodes, { apiClients: ['192.0.2.0/24'] }), living);
+    const plan = planOf(fileOf(plainEntry.nodes, { apiClients: ['192.0.2.0/24'] }), deployed);
     expect(changesIn(plan)['cp-1/firewall']?.add).toEqual(expect.arrayContaining(['6443/tcp from 10.0.0.21', '6443/tcp from 10.244.0.0/16', '6443/tcp from 192.0.2.0/24']));
     expect(changesIn(plan)['cp-1/firewall-close']?.remove).toEqual(['6443/tcp from 0.0.0.0/0']);
     expect(needsOf(plan, 'cp-1/firewall-close')).toContain('cp-1/firewall');

@@ -7,10 +7,10 @@ import type { Reached } from '../milestones.ts';
 
 /** Installs everything that needs only an API server. */
 export function installAddons(
-  { scene, contexts, hosts }: Deployment,
+  { planning, contexts, hosts }: Deployment,
   { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
 ): Reached<'kubeProxy' | 'addons' | 'addresses'> {
-  const kubeProxy = planKubeProxy(scene, hosts, api);
-  const addons = planAddons(scene, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
-  return { kubeProxy, addons, addresses: planAddresses(scene, contexts, api) };
+  const kubeProxy = planKubeProxy(planning, hosts, api);
+  const addons = planAddons(planning, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
+  return { kubeProxy, addons, addresses: planAddresses(planning, contexts, api) };
 }

@@ -8,7 +8,7 @@ import type { Join } from '../../nodes/join.ts';
 import { planJoin, refuseJoin, identityProof } from '../../nodes/join.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
 import { isControlPlane } from '../planning.ts';
-import type { Scene } from '../planning.ts';
+import type { Planning } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { withSteps } from '../milestones.ts';
@@ -18,27 +18,27 @@ type Before = Reached<
 >;
 
 /** Control planes join one after another, because etcd takes one learner at a time. Workers join in parallel as soon as the API answers. */
-export function join({ scene, creator, leaving }: Deployment, reached: Before): Reached<'proxies' | 'secrets' | 'joins' | 'proofs' | 'etcdSettled'> {
+export function join({ planning, creator, leaving }: Deployment, reached: Before): Reached<'proxies' | 'secrets' | 'joins' | 'proofs' | 'etcdSettled'> {
   const { prepared, members, joining, unseen, authority, api, settings, moves, upgraded } = reached;
-  const proxies = byNode(joining, (context) => planProxy(scene, context, prepared.get(context.node.name)?.machine, after(authority)));
+  const proxies = byNode(joining, (context) => planProxy(planning, context, prepared.get(context.node.name)?.machine, after(authority)));
   const coming = [...joining, ...leaving.rejoins.map(({ context }) => context)];
-  const token = creator === undefined && coming.length > 0 ? planToken(scene, api) : reached.creation?.token;
-  const keys = coming.some(isControlPlane) ? planSharedKeys(scene, creator, api) : undefined;
-  const memberProofs = byNode(keys === undefined ? [] : members.filter(isControlPlane), (context) => proveMember(scene, context, reached));
+  const token = creator === undefined && coming.length > 0 ? planToken(planning, api) : reached.creation?.token;
+  const keys = coming.some(isControlPlane) ? planSharedKeys(planning, creator, api) : undefined;
+  const memberProofs = byNode(keys === undefined ? [] : members.filter(isControlPlane), (context) => proveMember(planning, context, reached));
   const proofs = withSteps(reached.proofs, memberProofs);
   const shared = [...after(...upgraded), ...api, ...after(...settings.shared)];
   const etcd = after(...moves.bothAddresses, ...reached.unstarted.map(({ step }) => step), ...settings.restarts, ...proofs.values());
-  const turns = new Turns(scene.board, { needs: [...shared, ...etcd] });
+  const turns = new Turns(planning.board, { needs: [...shared, ...etcd] });
   const plan = (context: NodeContext, own: Turns, secrets: readonly SomeStep[]): Join => {
     const { name } = context.node;
     const needs = after(proxies.get(name), ...secrets);
-    return planJoin(scene, context, own, { prepared: prepared.get(name), forgotten: reached.forgottenJoins.get(name), needs, areMoving: moves.areMoving });
+    return planJoin(planning, context, own, { prepared: prepared.get(name), forgotten: reached.forgottenJoins.get(name), needs, areMoving: moves.areMoving });
   };
   const workers = joining.filter((context) => !isControlPlane(context));
   const joins = [
     ...byNode(joining.filter(isControlPlane), (context) => plan(context, turns, [token, authority, keys])),
-    ...byNode(workers, (context) => plan(context, new Turns(scene.board, { needs: shared }), [token, authority])),
-    ...byNode(unseen, (context) => refuseJoin(scene, context, prepared.get(context.node.name)?.machine)),
+    ...byNode(workers, (context) => plan(context, new Turns(planning.board, { needs: shared }), [token, authority])),
+    ...byNode(unseen, (context) => refuseJoin(planning, context, prepared.get(context.node.name)?.machine)),
   ];
   return {
     proxies: withSteps(reached.proxies, proxies),
@@ -50,9 +50,9 @@ export function join({ scene, creator, leaving }: Deployment, reached: Before): 
 }
 
 /** An earlier run may have died between a join and its proof. Then nothing more joins etcd before that proof. New settings bring a proof of their own. */
-function proveMember(scene: Scene, context: NodeContext, { proxies, proofs }: Reached<'proxies' | 'proofs'>): SomeStep {
+function proveMember(planning: Planning, context: NodeContext, { proxies, proofs }: Reached<'proxies' | 'proofs'>): SomeStep {
   const { name } = context.node;
   // The proof occupies the node, and would wait for the files that this step removes.
-  const tidy = planTidy(scene, context);
-  return proofs.get(name) ?? scene.board.addMeans({ ...identityProof(context), needs: after(proxies.get(name), tidy) });
+  const tidy = planTidy(planning, context);
+  return proofs.get(name) ?? planning.board.addMeans({ ...identityProof(context), needs: after(proxies.get(name), tidy) });
 }

@@ -3,7 +3,7 @@ import { planDeploy } from '../plan-deploy.ts';
 import { clusterOf, plainEntry } from '../../testing/any-cluster.ts';
 import { departing } from '../../testing/departing.ts';
 import { inputFor } from '../../testing/deploy-input.ts';
-import { livingSnapshot, withCluster, withHost } from '../../testing/running.ts';
+import { runningSnapshot, withCluster, withHost } from '../../testing/running.ts';
 
 const WORKERS = ['w-1', 'w-2', 'w-3'];
 const workers = WORKERS.map((name, index) => ({ name, address: `10.0.0.2${index + 1}`, role: 'worker' as const, labels: { pool: 'a' }, taints: [] }));
@@ -13,7 +13,7 @@ const cluster = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes.filter(({
 function moved(paths: readonly string[]) {
   const withLedgers = WORKERS.reduce(
     (snapshot, name) => withHost(departing(snapshot, name), name, ({ ledger }) => ({ ledger: { ...ledger!, items: paths.map((path) => ({ ...ledger!.items[0]!, path })) } })),
-    livingSnapshot(cluster),
+    runningSnapshot(cluster),
   );
   const snapshot = withCluster(withLedgers, ({ nodes }) => ({
     nodes: { ...nodes, ...Object.fromEntries(WORKERS.map((name, index) => [name, { ...nodes[name]!, internalIPs: [`10.0.9.${index + 1}`] }])) },

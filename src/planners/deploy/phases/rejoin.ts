@@ -8,7 +8,7 @@ import type { Rejoin } from '../../removal/moving-control-planes.ts';
 import { planPrepare } from '../../machine/prepare.ts';
 import { planRemoval } from '../../removal/remove-node.ts';
 import type { RemovalSteps, QuorumNotes } from '../../removal/remove-node.ts';
-import type { Scene } from '../planning.ts';
+import type { Planning } from '../planning.ts';
 import { isControlPlane } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
@@ -21,27 +21,27 @@ type Before = Reached<Changed | 'removalBasis' | 'members' | 'joining' | 'unseen
 type After = Reached<Changed | 'labels'>;
 
 /** Nodes leave and join again, one after another. Each has joined and is proven before the next one leaves, so that the others keep the quorum and take its pods. */
-export function rejoin({ scene, leaving: { rejoins } }: Deployment, reached: Before): After {
+export function rejoin({ planning, leaving: { rejoins } }: Deployment, reached: Before): After {
   const others = [...reached.members, ...reached.joining];
   // A drain waits for the labels of new nodes.
-  let now: Before & After = { ...reached, labels: byNode(rejoins.length === 0 ? [] : others, (context) => planLabels(scene, context, reached)) };
-  const turns = new Turns(scene.board, { needs: [...reached.etcdSettled, ...after(...arrivalsOf(reached, others), ...proxiesOf(reached, others))] });
-  for (const each of rejoins) now = { ...now, ...planRejoin(scene, each, turns, now) };
+  let now: Before & After = { ...reached, labels: byNode(rejoins.length === 0 ? [] : others, (context) => planLabels(planning, context, reached)) };
+  const turns = new Turns(planning.board, { needs: [...reached.etcdSettled, ...after(...arrivalsOf(reached, others), ...proxiesOf(reached, others))] });
+  for (const each of rejoins) now = { ...now, ...planRejoin(planning, each, turns, now) };
   return now;
 }
 
-function planRejoin(scene: Scene, { removal, context }: Rejoin, turns: Turns, reached: Before & After): After {
-  const { board } = scene;
+function planRejoin(planning: Planning, { removal, context }: Rejoin, turns: Turns, reached: Before & After): After {
+  const { board } = planning;
   const { name } = context.node;
   const { removalBasis, authority, secrets } = reached;
   const earlier = turns.needs();
   // A control plane with an old version has left during the upgrade.
   const retired = reached.removed.find((steps) => steps.removal === removal);
   const left = retired ?? planRemoval(board, removal, { ...removalBasis, needs: earlier, takers: podTakersOf(reached) });
-  const prepared = planPrepare(scene, context, new Turns(board, { needs: [...earlier, ...after(left.reset)] }));
-  const proxy = planProxy(scene, context, prepared.machine, after(authority));
+  const prepared = planPrepare(planning, context, new Turns(board, { needs: [...earlier, ...after(left.reset)] }));
+  const proxy = planProxy(planning, context, prepared.machine, after(authority));
   const needs = after(proxy, secrets.token, authority, isControlPlane(context) ? secrets.keys : undefined, left.forgotten);
-  const { join, proof } = planJoin(scene, context, turns, { prepared, needs, areMoving: reached.moves.areMoving });
+  const { join, proof } = planJoin(planning, context, turns, { prepared, needs, areMoving: reached.moves.areMoving });
   // If the removal is refused, the node still counts as joined. So only that step stops the next one.
   turns.waitFor(left.forgotten, join, proof);
   rejectHalfRejoin(board, left, [left.reset, left.forgotten, prepared.machine, join], removalBasis.notes);
@@ -52,7 +52,7 @@ function planRejoin(scene: Scene, { removal, context }: Rejoin, turns: Turns, re
     removed: retired === undefined ? [...reached.removed, left] : reached.removed,
     prepared: new Map([...reached.prepared, [name, prepared]]),
     proxies: own(reached.proxies, proxy),
-    labels: own(reached.labels, planLabels(scene, context, { ...reached, ...joined })),
+    labels: own(reached.labels, planLabels(planning, context, { ...reached, ...joined })),
   };
 }
 

@@ -14,13 +14,13 @@ export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTak
 
 /** Nodes leave for good when all others have joined. */
 export function remove(
-  { scene, contexts, concerned, leaving }: Deployment,
+  { planning, contexts, concerned, leaving }: Deployment,
   reached: Takers & Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'removalBasis' | 'removed'>,
 ): Reached<'removed'> {
   const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
   const order = { needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded), proxies: proxiesOf(reached, concerned), takers: podTakersOf(reached) };
-  const removed = [...reached.removed, ...planRemovals(scene.board, removals, { ...reached.removalBasis, ...order })];
+  const removed = [...reached.removed, ...planRemovals(planning.board, removals, { ...reached.removalBasis, ...order })];
   const members = reached.members.filter(({ node }) => !isRefused(reached.prepared.get(node.name)?.machine));
-  planForgottenConnections(scene, { contexts, members }, removed, leaving.servers);
+  planForgottenConnections(planning, { contexts, members }, removed, leaving.servers);
   return { removed };
 }

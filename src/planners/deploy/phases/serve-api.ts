@@ -12,17 +12,17 @@ import { withSteps } from '../milestones.ts';
 
 /** Gives the members their proxies, and repairs what they have lost. Steps that use the API need the endpoint on the control plane where they run. */
 export function serveApi(
-  { scene, creator, leaving }: Deployment,
+  { planning, creator, leaving }: Deployment,
   { prepared, creation, members, joining }: Reached<'prepared' | 'creation' | 'members' | 'joining'>,
 ): Reached<'authority' | 'proxies' | 'api' | 'repairs' | 'proofs'> {
   const machineOf = ({ node }: NodeContext): SomeStep => prepared.get(node.name)?.machine;
   const creators = creator === undefined ? [] : [creator];
-  const authority = creators.length + joining.length + leaving.rejoins.length > 0 ? planAuthority(scene, creation?.init) : undefined;
-  const ofMembers = planMemberProxies(scene, members, prepared, { hasDrains: leaving.forGood.length > 0 });
-  const repairs = byNode(members, (context) => planMemberRepair(scene, context, { prepared: machineOf(context), proxy: ofMembers.get(context.node.name) }));
-  const ofCreator = byNode(creators, (context) => planProxy(scene, context, machineOf(context), after(authority, creation?.init)));
+  const authority = creators.length + joining.length + leaving.rejoins.length > 0 ? planAuthority(planning, creation?.init) : undefined;
+  const ofMembers = planMemberProxies(planning, members, prepared, { hasDrains: leaving.forGood.length > 0 });
+  const repairs = byNode(members, (context) => planMemberRepair(planning, context, { prepared: machineOf(context), proxy: ofMembers.get(context.node.name) }));
+  const ofCreator = byNode(creators, (context) => planProxy(planning, context, machineOf(context), after(authority, creation?.init)));
   const proxies = withSteps(ofMembers, ofCreator);
   const api = after(creation?.init, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
-  const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) => scene.board.addMeans({ ...identityProof(context), needs: api }));
+  const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) => planning.board.addMeans({ ...identityProof(context), needs: api }));
   return { authority, proxies, api, repairs, proofs };
 }

@@ -4,7 +4,7 @@ import { isRefused, finished, ofNodes, after } from '../../board/step-handle.ts'
 import type { SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
 import { isControlPlane } from '../planning.ts';
-import type { Scene } from '../planning.ts';
+import type { Planning } from '../planning.ts';
 import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
@@ -20,7 +20,7 @@ type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProx
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
 export function settle(deployment: Deployment, reached: Before): object {
-  const { scene, concerned } = deployment;
+  const { planning, concerned } = deployment;
   const { repairs, joins, proofs, creation } = reached;
   const changes = [
     ...reached.upgraded,
@@ -29,17 +29,17 @@ export function settle(deployment: Deployment, reached: Before): object {
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
   ];
   const ready = planReady(deployment, reached, changes);
-  if (isRefused(ready)) planJoinedReady(scene, reached);
-  planRestored(scene, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
+  if (isRefused(ready)) planJoinedReady(planning, reached);
+  planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
-  scene.board.add({ id: REVOKE_STEP, title: 'revoke bootstrap tokens', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal({ kind: 'tokens-revoked' })] });
+  planning.board.add({ id: REVOKE_STEP, title: 'revoke bootstrap tokens', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal({ kind: 'tokens-revoked' })] });
   return {};
 }
 
 /** Waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not wait. */
-function planReady({ scene, concerned, upgrade }: Deployment, { prepared, kubeProxy, addons }: Before, changes: readonly SomeStep[]): SomeStep {
-  if (scene.parts.network.owner === 'user') return undefined;
-  return scene.board.add({
+function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kubeProxy, addons }: Before, changes: readonly SomeStep[]): SomeStep {
+  if (planning.parts.network.owner === 'user') return undefined;
+  return planning.board.add({
     id: READY_STEP,
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
@@ -47,13 +47,13 @@ function planReady({ scene, concerned, upgrade }: Deployment, { prepared, kubePr
     needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
     actions: [
       goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: READY_SECONDS }),
-      ...awaitedWorkloads(scene, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
+      ...awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
   });
 }
 
 /** While a machine is unreachable, the cluster cannot settle. The run still waits for the nodes that it joins. */
-function planJoinedReady({ board }: Scene, { addons, proofs }: Before): void {
+function planJoinedReady({ board }: Planning, { addons, proofs }: Before): void {
   const joined = joinedSoFar(board);
   if (joined.length === 0) return;
   board.add({

@@ -10,19 +10,19 @@ import { arrivalsOf, proxiesOf } from '../milestones.ts';
 
 /** Comes before the joins: nodes that join get the new version, which no node may have before the control planes. */
 export function upgrade(
-  { scene, staying, leaving, upgrade: choices }: Deployment,
+  { planning, staying, leaving, upgrade: choices }: Deployment,
   reached: Reached<'api' | 'prepared' | 'proxies' | 'proofs' | 'members' | 'settings' | 'moves' | 'removalBasis' | 'removed'>,
 ): Reached<'upgraded' | 'removed'> {
   const { api, prepared, members, settings, moves, removalBasis } = reached;
   if (choices === undefined) return { upgraded: [], removed: reached.removed };
-  const old = oldControlPlanes(scene, [...leaving.forGood, ...leaving.rejoins.map(({ removal }) => removal)]);
+  const old = oldControlPlanes(planning, [...leaving.forGood, ...leaving.rejoins.map(({ removal }) => removal)]);
   const retired: RemovalSteps[] = [];
   const retire = (last: readonly StepHandle[]): readonly SomeStep[] => {
-    retired.push(...planRemovals(scene.board, old, { ...removalBasis, needs: after(...arrivalsOf(reached, members), ...last), proxies: proxiesOf(reached, members) }));
+    retired.push(...planRemovals(planning.board, old, { ...removalBasis, needs: after(...arrivalsOf(reached, members), ...last), proxies: proxiesOf(reached, members) }));
     return retired.map(({ forgotten }) => forgotten);
   };
   const before = [...api, ...after(...settings.restarts, ...settings.shared, ...reached.removed.map(({ forgotten }) => forgotten), ...moves.bothAddresses)];
-  const upgraded = planUpgrade(scene, staying, { ...choices, before, prepared, retire });
+  const upgraded = planUpgrade(planning, staying, { ...choices, before, prepared, retire });
   // If the upgrade is refused, those that would leave for good stay.
   const staysOld = old.filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal)).map((removal) => ({ removal }));
   return { upgraded, removed: [...reached.removed, ...retired, ...staysOld] };

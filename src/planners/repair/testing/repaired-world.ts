@@ -13,7 +13,7 @@ import { hostOf } from '../../../facts/snapshot.ts';
 import { mergeProbes } from '../../../facts/probe-request.ts';
 import { known, unknown } from '../../../plan/fact.ts';
 import type { Fact } from '../../../plan/fact.ts';
-import { laneId } from '../../../plan/plan.ts';
+import { toHostId } from '../../../plan/plan.ts';
 import { NOW } from '../../../rules/testing/audit-healthy.ts';
 import { auditFindings } from '../../../rules/audit/audit-rules.ts';
 import type { Finding } from '../../../rules/finding.ts';
@@ -69,7 +69,15 @@ function clusterFacts(view: ClusterView): ClusterFacts {
   ]);
   const tokens = view.tokens.state === 'known' ? view.tokens.value : [];
   return {
-    ...{ via: laneId(view.via), uid: 'uid', version: view.version, nodes: view.nodes, configMaps: view.configMaps, apiEndpoints: view.apiEndpoints, etcdMembers: view.etcdMembers },
+    ...{
+      via: toHostId(view.via),
+      uid: 'uid',
+      version: view.version,
+      nodes: view.nodes,
+      configMaps: view.configMaps,
+      apiEndpoints: view.apiEndpoints,
+      etcdMembers: view.etcdMembers,
+    },
     workloads: Object.fromEntries(workloads) as ClusterFacts['workloads'],
     bootstrapTokens: tokens.map(({ id, description }) => ({ id, description })),
   };
@@ -103,7 +111,7 @@ function asked(snapshot: Snapshot, findings: readonly Finding[], audited: AuditS
     ]);
     return { ...facts, files: { ...bare.files, ...facts.files }, units: { ...bare.units, ...facts.units } };
   };
-  const hosts = Object.entries(snapshot.hosts).map(([lane, fact]) => [lane, fact.state === 'known' ? known(complete(fact.value)) : fact]);
+  const hosts = Object.entries(snapshot.hosts).map(([hostId, fact]) => [hostId, fact.state === 'known' ? known(complete(fact.value)) : fact]);
   return { ...snapshot, hosts: Object.fromEntries(hosts) as Snapshot['hosts'] };
 }
 
@@ -122,7 +130,7 @@ export function afterRepair(
   before: Snapshot = secondLook(audited),
 ): { readonly audited: AuditSnapshot; readonly snapshot: Snapshot } {
   const snapshot = foldPlan(plan, before);
-  const machines = audited.machines.map((machine) => ({ ...machine, facts: machineAfter(machine, hostOf(snapshot, laneId(machine.name))) }));
+  const machines = audited.machines.map((machine) => ({ ...machine, facts: machineAfter(machine, hostOf(snapshot, toHostId(machine.name))) }));
   return { snapshot, audited: { machines, cluster: clusterAfter(audited.cluster, snapshot.cluster) } };
 }
 
