@@ -2,30 +2,30 @@ import { expect, it } from 'vitest';
 import { affectedTests, nearest } from './affected-tests.ts';
 
 const FILES: Readonly<Record<string, string>> = {
-  'src/model/quorum.ts': '',
-  'src/model/quorum.test.ts': "import { quorum } from './quorum.ts';",
-  'src/model/types.test.ts': "import type {\n  Quorum,\n} from './quorum.ts';",
-  'src/planners/nodes/join.ts': "import { quorum } from '../model/quorum.ts';\nimport './cycle.ts';",
-  'src/planners/cycle.ts': "import './join.ts';",
-  'src/planners/nodes/join.test.ts': "import { join } from './join.ts';",
-  'src/cli/deploy/apply.ts': "export const load = () => import('../planners/join.ts');",
-  'src/cli/deploy/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
-  'src/cli/testing/recorded/plan.json': '',
-  'test/soak/19-nodes.test.ts': "import '../../src/model/quorum.ts';",
+  'src/core/quorum.ts': '',
+  'src/core/quorum.test.ts': "import { quorum } from './quorum.ts';",
+  'src/core/types.test.ts': "import type {\n  Quorum,\n} from './quorum.ts';",
+  'src/middle/join.ts': "import { quorum } from '../core/quorum.ts';\nimport './cycle.ts';",
+  'src/middle/cycle.ts': "import './join.ts';",
+  'src/middle/join.test.ts': "import { join } from './join.ts';",
+  'src/outer/apply.ts': "export const load = () => import('../middle/join.ts');",
+  'src/outer/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
+  'src/outer/testing/recorded/plan.json': '',
+  'test/soak/19-nodes.test.ts': "import '../../src/core/quorum.ts';",
   'test/docs/references.test.ts': '',
 };
 const affected = (...changed: readonly string[]) => affectedTests(changed, Object.keys(FILES), (path) => FILES[path]!);
 
 it('follows imports outwards, also lazy ones, but not imports of types, and needs no lab', () => {
-  expect(affected('src/model/quorum.ts')).toEqual([['src/model/quorum.test.ts'], ['src/planners/nodes/join.test.ts'], ['src/cli/deploy/apply.test.ts']]);
+  expect(affected('src/core/quorum.ts')).toEqual([['src/core/quorum.test.ts'], ['src/middle/join.test.ts'], ['src/outer/apply.test.ts']]);
 });
 
 it.each([
-  ['a test', 'src/model/types.test.ts', ['src/model/types.test.ts']],
+  ['a test', 'src/core/types.test.ts', ['src/core/types.test.ts']],
   ['a page', 'docs/backup.md', ['test/docs/references.test.ts']],
-  ['a recorded file', 'src/cli/testing/recorded/plan.json', ['src/cli/deploy/apply.test.ts']],
-  ['a deleted file', 'src/cli/gone.ts', ['src/cli/deploy/apply.test.ts']],
-  ['a deleted test', 'src/cli/gone-too.test.ts', []],
+  ['a recorded file', 'src/outer/testing/recorded/plan.json', ['src/outer/apply.test.ts']],
+  ['a deleted file', 'src/outer/gone.ts', ['src/outer/apply.test.ts']],
+  ['a deleted test', 'src/outer/gone-too.test.ts', []],
   ['a file that no test reads', 'LICENSE', []],
 ])('finds the tests of %s', (_what, path, tests) => expect(affected(path).flat()).toEqual(tests));
 
