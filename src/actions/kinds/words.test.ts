@@ -89,6 +89,11 @@ it('says each action in words', () => {
     change kubelet of ConfigMap kube-system/kubelet-config; the old value is kept as kubelet-config-before-0123456789
     write /etc/kubernetes/manifests/kube-apiserver.yaml; the kubelet starts kube-apiserver with it
     encrypt all other Secrets with key-4e5f6071
+    add 2 rules and remove 1 rule in ufw
+    add 2 rules in firewalld
+    install the SELinux module kubewright, and label the programs
+    set SELinux to permissive mode
+    turn swap off
     set net.ipv4.ip_forward = 1
     make a bootstrap token for 30 minutes
     make a bootstrap token
@@ -223,6 +228,16 @@ it('shows of each action what it runs, restarts and writes', () => {
     shared-entry | kube-system/kubelet-config: kubelet ConfigMap of all nodes
     static-pod | restarts kube-apiserver by killing it, because it would take an address of others out of the service kubernetes | /etc/kubernetes/manifests/kube-apiserver.yaml 600 root:root
     secrets-encrypted | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache patch --type=merge '--patch={}' --output=name --filename=-
+    firewall-rules | ufw prepend allow proto tcp from 10.0.0.11 to any port 2379 comment kubewright
+    ufw route prepend allow from 10.244.0.0/16 comment kubewright
+    ufw delete allow proto tcp from 10.0.0.13 to any port 2379
+    firewall-rules | firewall-cmd --reload   # only if it has not loaded the policies yet
+    firewall-cmd -q --policy kubewright-input '--add-rich-rule=rule family="ipv4" source address="10.0.0.11" port port="2379" protocol="tcp" accept'
+    firewall-cmd -q --policy kubewright-pods '--add-rich-rule=rule family="ipv4" destination address="10.244.0.0/16" accept'
+    selinux | semodule -i /etc/kubewright/kubewright.cil
+    restorecon -iR /usr/local/lib/kubewright
+    selinux | setenforce 0
+    swap-off | swapoff -a
     sysctl | sysctl -w net.ipv4.ip_forward=1
     token-create | kubeadm token create --ttl 30m --description kubewright
     token-generate
