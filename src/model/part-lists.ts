@@ -24,14 +24,15 @@ export interface Workload {
   readonly isOfNetwork?: true;
 }
 
+/** Modules of the kernel, each with its purpose. They may be built in. */
+export type KernelFeatures = Readonly<Record<string, string>>;
+
 /** What preflight and `verify` know about the network plugin. */
 export interface NetworkTraits {
   readonly name: string;
   readonly owner: Owner;
   /** Name of its file in /etc/cni/net.d. Absent if kubewright does not know it. */
   readonly cniConfig?: string;
-  /** Features that it needs from the kernel, each with its purpose. */
-  readonly kernelFeatures: Readonly<Record<string, string>>;
   /** What the user can do if the plugin is not ready on a node. */
   readonly repair: (node: string) => string;
 }
@@ -42,6 +43,7 @@ export interface PartLists {
   /** Only of parts that kubewright owns. */
   readonly workloads: readonly Workload[];
   readonly network: NetworkTraits;
+  readonly kernelFeatures: KernelFeatures;
   /** A part serves `kubectl top`. */
   readonly hasMetrics: boolean;
 }

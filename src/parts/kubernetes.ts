@@ -20,5 +20,7 @@ export const kubelet: Part = {
   name: 'kubelet',
   owner: 'kubewright',
   ports: [{ port: 10248, protocol: 'tcp', owner: "the kubelet's health", on: 'all', from: 'itself' }, kubeletPort],
+  // Every node needs them, whoever provides its services.
+  kernelFeatures: { br_netfilter: 'services between pods of one node', nf_conntrack: 'services', nft_compat: 'rules of iptables', xt_comment: 'rules of iptables' },
   leftovers: { directories: ['/var/lib/kubelet', '/var/log/containers', '/var/log/pods'], chains: ['KUBE-FIREWALL'] },
 };

@@ -12,6 +12,7 @@ export function listsOf(parts: Parts): PartLists {
     ports: merged(all.flatMap(({ ports = [] }) => ports)),
     workloads: all.flatMap(({ owner, workloads = [] }) => (owner === 'kubewright' ? workloads : [])),
     network: parts.network,
+    kernelFeatures: Object.fromEntries(all.flatMap(({ kernelFeatures = {} }) => Object.entries(kernelFeatures))),
     hasMetrics: parts.addons.some(({ hasMetrics }) => hasMetrics === true),
   };
 }

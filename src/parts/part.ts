@@ -2,7 +2,7 @@ import type { ImageRole, Release } from '../catalogue/release.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { Features } from '../model/features.ts';
 import type { NodePort } from '../model/node-ports.ts';
-import type { NetworkTraits, ObjectRef, Owner, Workload } from '../model/part-lists.ts';
+import type { KernelFeatures, NetworkTraits, ObjectRef, Owner, Workload } from '../model/part-lists.ts';
 import type { SharedDocument } from '../model/scope.ts';
 
 /** One ingredient of a cluster. A list that is absent is empty. */
@@ -11,6 +11,7 @@ export interface Part {
   readonly owner: Owner;
   readonly artifacts?: PartArtifacts;
   readonly ports?: readonly NodePort[];
+  readonly kernelFeatures?: KernelFeatures;
   /** The objects that it applies. A removal deletes them in this order, and the workload last. */
   readonly objects?: readonly ObjectRef[];
   readonly workloads?: readonly Workload[];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { anyClusterArtifacts } from '../artifacts/artifact.ts';
 import { releases } from '../catalogue/catalogue.ts';
+import { KERNEL_FEATURE_NAMES } from '../facts/preflight/kernel-features.ts';
 import { ALL_FEATURES, NO_FEATURES } from '../model/features.ts';
 import { portsOf } from '../model/node-ports.ts';
 import { objectName } from '../model/part-lists.ts';
@@ -43,6 +44,9 @@ it('no two objects have the same kind and name, because facts know them without 
   const names = watchedObjects().objects.map(objectName);
   expect(names).toEqual([...new Set(names)]);
 });
+
+it('preflight looks for the kernel features of all parts', () =>
+  expect(new Set(everyPart.flatMap(({ kernelFeatures = {} }) => Object.keys(kernelFeatures)))).toEqual(new Set(KERNEL_FEATURE_NAMES)));
 
 it('the schema has the keys of the add-ons, and no others', () => expect(Object.keys(wide.addons).sort()).toEqual(builtInAddons.flatMap(({ key }) => key ?? []).sort()));
 

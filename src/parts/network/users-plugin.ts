@@ -6,7 +6,6 @@ export const usersPlugin: NetworkPlugin = {
   owner: 'user',
   title: 'your network plugin',
   documents: () => [],
-  kernelFeatures: {},
   lacksPolicies: false,
   repair: () => 'install your network plugin, or read the log of its pod on the node',
 };

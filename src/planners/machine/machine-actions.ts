@@ -5,6 +5,7 @@ import { fileKey, platformKey } from '../../facts/keys.ts';
 import { selinuxKey } from '../../facts/machine/machine-keys.ts';
 import { missingFeatures } from '../../facts/preflight/kernel-features.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import { listsOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { SELINUX_CONFIG } from '../../shell/machine-shell.ts';
 import { fileOfNode } from './file-of-node.ts';
@@ -19,10 +20,10 @@ export function kernelActions(planning: Planning, context: NodeContext, { platfo
   return [...moduleActions(planning, context), ...swapActions(planning, context), ...selinuxActions(planning, context)];
 }
 
-function moduleActions({ board, wide }: Planning, context: NodeContext): readonly Planned<Action>[] {
+function moduleActions({ board, wide, parts }: Planning, context: NodeContext): readonly Planned<Action>[] {
   if (wide.machines?.kernelModules !== 'install') return [];
   const wantedKey = platformKey('the package with missing kernel modules', ({ platform, preflight }) =>
-    preflight === undefined || missingFeatures(preflight, wide.network).length === 0 ? '' : (familyOf(platform)?.extraModules?.(platform.kernel) ?? ''),
+    preflight === undefined || missingFeatures(preflight, listsOf(parts).kernelFeatures).length === 0 ? '' : (familyOf(platform)?.extraModules?.(platform.kernel) ?? ''),
   );
   const name = board.read(hostIdOfNode(context), wantedKey) ?? '';
   return name === '' ? [] : [goal({ kind: 'packages', manager: 'dnf', names: [name], keepOff: [] })];

@@ -38,7 +38,7 @@ export interface PreflightInput {
     readonly endpoint: { readonly host: string; readonly port: number };
     readonly proxy?: ClusterWide['proxy'];
     readonly machines?: ClusterWide['machines'];
-    readonly network: { readonly plugin: ClusterWide['network']['plugin']; readonly policy?: 'enabled' | 'disabled'; readonly podCIDR: string; readonly serviceCIDR: string };
+    readonly network: { readonly podCIDR: string; readonly serviceCIDR: string };
   };
   readonly parts: PartLists;
   readonly nodes: readonly ExpectedNode[];

@@ -169,7 +169,7 @@ describe('what could not be seen', () => {
         platform: { ...platform, container: 'lxc' },
         ...(preflight !== undefined && { preflight: { ...preflight, kernelFeatures: {} } }),
       })),
-      { node: 'w-1', what: 'kernel features overlay, br_netfilter, nf_conntrack, vxlan, nft_compat, xt_comment, ip_set, xt_set' },
+      { node: 'w-1', what: 'kernel features overlay, br_netfilter, nf_conntrack, nft_compat, xt_comment, vxlan, ip_set, xt_set' },
     ],
     ['the network, without perl', { ...readyInput, network: { ...readyInput.network, 'w-1': unknown('there is no perl') } }, { node: 'w-1', why: 'there is no perl' }],
     [

@@ -53,7 +53,7 @@ function networkOf(name: string): NetworkFacts {
 export const readyInput: PreflightInput = {
   wide: {
     endpoint: { host: 'api.demo.kubewright.internal', port: 7443 },
-    network: { plugin: 'flannel', podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
+    network: { podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
   },
   parts: plainLists(),
   nodes: preflightNodes,

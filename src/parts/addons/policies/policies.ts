@@ -21,6 +21,7 @@ export const policies: Addon = {
     KINDS.map((kind) => [kind, 'kube-router-netpol']),
   ),
   workloads: [{ name: POLICY_WORKLOAD, check: 'policies', isOfNetwork: true }],
+  kernelFeatures: { ip_set: 'network policies', xt_set: 'network policies' },
   leftovers: { chains: ['KUBE-ROUTER-FORWARD', 'KUBE-ROUTER-INPUT', 'KUBE-ROUTER-OUTPUT'] },
   documents: ({ wide, release }) => policyObjects(wide, release),
   // Without the controller, its rules would remain on the nodes.

@@ -1,6 +1,6 @@
 import type { NodeContext, Role } from '../../../model/cluster.ts';
 import type { FirewallRule } from '../../../model/firewall-rules.ts';
-import { isPlanned, after } from '../../board/step-handle.ts';
+import { after, finished, isPlanned } from '../../board/step-handle.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
 import type { Planning } from '../planning.ts';
 import { joinStateOf, hostIdOfNode } from '../planning.ts';
@@ -14,7 +14,7 @@ function rulesByRole(planning: Planning, [any]: readonly NodeContext[]): Readonl
 }
 
 /**
- * Drafts the steps in which members admit new nodes, also members that leave later. All later steps wait for those of control planes: etcd would lose its quorum to a member that it cannot reach.
+ * Drafts the steps in which members admit new nodes, also members that leave later. All later steps wait for them: etcd would lose its quorum to a member that it cannot reach.
  * A worker whose step fails stops nobody.
  */
 export function openFirewalls({ planning, staying, leaving }: Deployment): Reached<'firewalls'> {
@@ -31,7 +31,7 @@ export function openFirewalls({ planning, staying, leaving }: Deployment): Reach
     return { node, role, step };
   });
   const planned = steps.filter(({ step }) => isPlanned(step));
-  board.hold(after(...planned.filter(({ role }) => role === 'control-plane').map(({ step }) => step)));
+  board.hold(planned.flatMap(({ role, step }) => (role === 'control-plane' ? after(step) : finished(step))));
   return { firewalls: new Map(planned.map(({ node, step }) => [node, step])) };
 }
 
