@@ -57,7 +57,7 @@ export const MACHINE_STATES = {
   firewalld: {
     path: 'policies of firewalld',
     now: `! ${HAS_POLICIES} || printf present`,
-    back: () => `! ${IS_FIREWALLD_ACTIVE} || firewall-cmd -q --reload`,
+    back: () => `! ${IS_FIREWALLD_ACTIVE} || firewall-cmd --reload`,
     shown: () => 'firewall-cmd --reload',
   },
   semodule: {

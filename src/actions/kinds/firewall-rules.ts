@@ -41,7 +41,7 @@ function richRule(rule: RuleParts): string {
 function firewalldCommands(verb: 'add' | 'remove', rules: readonly FirewallRule[]): readonly string[] {
   return Object.entries(POLICIES).flatMap(([chain, policy]) => {
     const flags = partsOf(rules).flatMap((rule) => (rule.chain === chain ? [`--${verb}-rich-rule=${richRule(rule)}`] : []));
-    return flags.length === 0 ? [] : [command('firewall-cmd', '-q', '--policy', policy, ...flags)];
+    return flags.length === 0 ? [] : [command('firewall-cmd', '--policy', policy, ...flags)];
   });
 }
 
@@ -67,7 +67,7 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
     shell: [
       recordState(action.firewall),
       // firewalld makes new policies only at a reload. That drops rules that the user has not made permanent, so later changes do without it.
-      ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || firewall-cmd -q --reload`] : []),
+      ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || firewall-cmd --reload`] : []),
       ...commandsOf(action),
       ...(action.firewall === 'ufw' ? partsOf(action.add).map(ufwCheck) : []),
     ].join('\n'),

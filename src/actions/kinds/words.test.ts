@@ -232,8 +232,8 @@ it('shows of each action what it runs, restarts and writes', () => {
     ufw route prepend allow from 10.244.0.0/16 comment kubewright
     ufw delete allow proto tcp from 10.0.0.13 to any port 2379
     firewall-rules | firewall-cmd --reload   # only if it has not loaded the policies yet
-    firewall-cmd -q --policy kubewright-input '--add-rich-rule=rule family="ipv4" source address="10.0.0.11" port port="2379" protocol="tcp" accept'
-    firewall-cmd -q --policy kubewright-pods '--add-rich-rule=rule family="ipv4" destination address="10.244.0.0/16" accept'
+    firewall-cmd --policy kubewright-input '--add-rich-rule=rule family="ipv4" source address="10.0.0.11" port port="2379" protocol="tcp" accept'
+    firewall-cmd --policy kubewright-pods '--add-rich-rule=rule family="ipv4" destination address="10.244.0.0/16" accept'
     selinux | semodule -i /etc/kubewright/kubewright.cil
     restorecon -iR /usr/local/lib/kubewright
     selinux | setenforce 0

@@ -20,9 +20,12 @@ export interface MachineState {
   readonly isLabelled: boolean;
 }
 
+/** One call of firewall-cmd lists all policies, because each call starts Python. Only the name of a policy is not indented. */
+const OWN_RICH_RULES = `awk '/^[^ \\t]/ { own = $1 ~ /^(${Object.values(POLICIES).join('|')})$/ } own && $1 == "rule" { $1 = $1; print "firewalld|" $0 }'`;
+
 /** Shell that prints what `parseMachineState` reads. It changes nothing. */
 export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; sed -n 's/^### tuple ### /ufw|/p' ${UFW_RULES}; }
-${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; for p in ${Object.values(POLICIES).join(' ')}; do firewall-cmd --policy $p --list-rich-rules | sed 's/^/firewalld|/'; done; }
+${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; }
 [ -e ${SELINUX_MODE} ] && {
   printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
   ${HAS_SELINUX_MODULE} && [ -z "$(restorecon -inRv ${PROGRAMS_DIR})" ] && echo 'labelled|yes'

@@ -201,6 +201,11 @@ describe('a port behind a firewall', () => {
   it('is an error if the rules admit the node already', () => expect(codes(prepared(behind(['6443/tcp from 10.0.0.0/24'])))).toEqual(['port-unreachable']));
 });
 
+it('a machine without Perl is not said to use the port for sharing', () => {
+  const input = withNetwork('w-1', () => ({ ports: [{ to: 'cp-1', protocol: 'tcp', port: 7444, outcome: 'deaf' }] }));
+  expect(preflightFindings({ ...input, network: { ...input.network, 'cp-1': unknown('there is no perl') } }).findings).toEqual([]);
+});
+
 it('swap gives nothing to say if the plan turns it off', () =>
   expect(preflightFindings(prepared(withMachine('w-1', ({ platform }) => ({ platform: { ...platform, isSwapOn: true } }))))).toEqual(nothing));
 

@@ -12,7 +12,9 @@ export const sharingPrevented = definePreflightRule({
   judge: (view) => {
     const tries = Object.entries(view.network ?? {}).flatMap(([from, facts]) => (facts.state === 'known' ? facts.value.ports.map((each) => ({ ...each, from })) : []));
     const failed = tries.filter((each) => each.port === SHARE_PORT && each.outcome !== 'open' && !isOpenedByPlan(view, each));
-    return [...new Set(failed.map(({ to }) => to))].map((node) => {
+    // A machine that could not run the test, for example without Perl, had no listener either.
+    const tested = [...new Set(failed.map(({ to }) => to))].filter((node) => view.network?.[node]?.state === 'known');
+    return tested.map((node) => {
       const own = failed.filter(({ to }) => to === node);
       const isTaken = own.some(({ outcome }) => outcome === 'deaf');
       return { node, evidence: isTaken ? [`another program uses port ${SHARE_PORT}/tcp`] : own.map(({ from }) => `${from} does not reach port ${SHARE_PORT}/tcp`) };
