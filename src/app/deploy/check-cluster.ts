@@ -48,8 +48,9 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // A bundle can be checked now. Other sources would have to build or download first.
   if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
+  const firewalls = loaded.cluster.wide.machines?.firewall === undefined ? [] : [{ probe: 'machine' } as const];
   const snapshot = await observeSettled(
-    [...preflightProbes, { probe: 'machine' }, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)],
+    [...preflightProbes, ...firewalls, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)],
     {
       ...context,
       purpose: PREVIEW,
