@@ -227,7 +227,7 @@ it('a Pod Security Standard comes to the API servers, and goes', async () => {
 it('after the restart of an API server, its step waits for the node and its pods', async () => {
   const { plan } = await planOn(running(), loadedOf(changed({ extraArgs: { v: '3' } })));
   const lastActions = plan.steps.filter(({ id }) => id.endsWith('/kube-apiserver')).map(({ actions }) => actions.at(-1)?.action);
-  expect(lastActions).toEqual(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
+  expect(lastActions).toMatchObject(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
 });
 
 it('before the restart of an API server, its step waits for the pods of control planes that an earlier run may have changed', async () => {

@@ -6,6 +6,7 @@ import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { StepsByNode, SomeStep } from '../board/step-handle.ts';
 import { byNode, isPlanned } from '../board/step-handle.ts';
@@ -80,13 +81,20 @@ export function servingProof(context: NodeContext): Planned<Action> {
   return means({ kind: 'api-serving', node: name, address: address.openFor(name), server: apiServerOf(context) });
 }
 
+/** A DaemonSet that fails already must not hold up settings that may repair it. */
+const workingNetworkKey = clusterKey(
+  'DaemonSets of the network that are rolled out',
+  ({ workloads }) => networkWorkloads().filter((name) => workloads[name]?.isRolledOut === true),
+  (names) => names.join(' ') || 'none',
+);
+
 /** After the restart of an API server, waits for its node and the pods there. Otherwise, services could lose their pods on two control planes at once. */
 export function podsProof(board: DraftBoard, { node: { name } }: NodeContext, how: { readonly goesOn?: true } = {}): readonly Planned<Action>[] {
   const wasReady = board.read(
     undefined,
     clusterKey(`${name} is Ready`, ({ nodes }) => nodes[name]?.isReady === true, String),
   );
-  return wasReady === true ? [means({ kind: 'node-reporting', node: name, ...how })] : [];
+  return wasReady === true ? [means({ kind: 'node-reporting', node: name, workloads: board.read(undefined, workingNetworkKey) ?? [], ...how })] : [];
 }
 
 /** The kubelet uses the same addresses for its health checks (kubeadm util/staticpod). */
