@@ -1,11 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { DeployStep } from '../board/step-types.ts';
+import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
-import { runningSnapshot, neverJoined, someFile, withFiles } from '../testing/running.ts';
+import { runningSnapshot, neverJoined, someFile, withFiles, withHost } from '../testing/running.ts';
 
 const CONFIG = '/etc/containerd/config.toml';
 
@@ -38,8 +40,14 @@ const anyDrift = fc.constantFrom(...clusters.keys()).chain((size) => {
 const needsOf = ({ needs }: DeployStep): readonly string[] => needs.map(({ step }) => step);
 const isOfControlPlane = ({ id }: DeployStep): boolean => id.startsWith('cp-');
 
+/** The runtime has another configuration, and was started with it. */
+function withOtherRuntime(snapshot: Snapshot, name: string): Snapshot {
+  const changed = withFiles(snapshot, name, { [CONFIG]: someFile });
+  return withHost(changed, name, ({ units }) => ({ units: { ...units, [CONTAINERD_UNIT]: { ...units[CONTAINERD_UNIT]!, startedWith: 'other inputs' } } }));
+}
+
 function prepareSteps(cluster: Cluster, drifted: readonly string[], running = runningSnapshot(cluster)): readonly DeployStep[] {
-  const snapshot = drifted.reduce((before, name) => withFiles(before, name, { [CONFIG]: someFile }), running);
+  const snapshot = drifted.reduce((before, name) => withOtherRuntime(before, name), running);
   return planDeploy(inputFor(cluster, snapshot)).plan.steps.filter(({ id }) => id.endsWith('/prepare'));
 }
 
@@ -51,7 +59,7 @@ describe('changed runtimes of a running cluster', () => {
         expect(steps.map(({ id }) => id).sort()).toEqual(drifted.map((name) => `${name}/prepare`).sort());
         const turns = steps.filter(isOfControlPlane);
         for (const [index, step] of turns.entries()) {
-          expect(needsOf(step)).toEqual(expect.arrayContaining(turns.slice(0, index).map(({ id }) => id)));
+          expect(needsOf(step)).toEqual(turns.slice(0, index).slice(-1).map(({ id }) => id));
           const others = cluster.nodes.filter(({ role }) => role === 'control-plane').length - 1;
           const gated = others === 0 ? [] : [`etcd-spared ${step.id.replace('/prepare', '')}`];
           expect(step.gates.map((gate) => ('node' in gate ? `${gate.gate} ${gate.node}` : gate.gate))).toEqual(gated);

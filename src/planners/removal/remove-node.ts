@@ -9,7 +9,7 @@ import { judgeQuorum } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
-import type { SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
+import type { SomeStep, DraftNeed, StepHandle, StepsByNode } from '../board/step-handle.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import type { Unsupported } from '../changes/change.ts';
@@ -75,7 +75,7 @@ export interface RemovalBasis {
 export interface PodTakers {
   /** Nodes that stay in the cluster as they are. */
   readonly members: readonly string[];
-  readonly labels: readonly SomeStep[];
+  readonly labels: StepsByNode;
   readonly addons: readonly SomeStep[];
 }
 
@@ -102,7 +102,7 @@ export interface RemovalSteps {
   readonly forgotten?: StepHandle;
 }
 
-const NO_TAKERS: PodTakers = { members: [], labels: [], addons: [] };
+const NO_TAKERS: PodTakers = { members: [], labels: new Map(), addons: [] };
 
 /**
  * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
@@ -110,7 +110,7 @@ const NO_TAKERS: PodTakers = { members: [], labels: [], addons: [] };
  */
 function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: readonly DraftNeed[], takers: PodTakers): StepHandle {
   const unawaited = unawaitedNodes(board, takers.members);
-  const labels = after(...takers.labels.filter(isPlanned));
+  const labels = after(...[...takers.members, ...unawaited].map((name) => takers.labels.get(name)).filter(isPlanned));
   const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
   // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
   const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))]))] : [];

@@ -1,6 +1,6 @@
 import type { NodeContext, Role } from '../../../model/cluster.ts';
 import type { FirewallRule } from '../../../model/firewall-rules.ts';
-import { after, finished, isPlanned } from '../../board/step-handle.ts';
+import { after, isPlanned } from '../../board/step-handle.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
 import type { Planning } from '../planning.ts';
 import { joinStateOf, hostIdOfNode } from '../planning.ts';
@@ -15,7 +15,6 @@ function rulesByRole(planning: Planning, [any]: readonly NodeContext[]): Readonl
 
 /**
  * Drafts the steps in which members admit new nodes, also members that leave later. All later steps wait for them: etcd would lose its quorum to a member that it cannot reach.
- * A worker whose step fails stops nobody.
  */
 export function openFirewalls({ planning, staying, leaving }: Deployment): Reached<'firewalls'> {
   const { board } = planning;
@@ -28,10 +27,10 @@ export function openFirewalls({ planning, staying, leaving }: Deployment): Reach
     ...working.map(({ node, role, hostId }) => ({ node, role, hostId, change: 'lend' }) as const),
   ].map(({ node, role, hostId, change }) => {
     const step = board.add({ id: `${node}/firewall`, title: 'admit the nodes in the firewall', on: { hostId }, actions: ruleActions(planning, hostId, rules[role], change) });
-    return { node, role, step };
+    return { node, step };
   });
   const planned = steps.filter(({ step }) => isPlanned(step));
-  board.hold(planned.flatMap(({ role, step }) => (role === 'control-plane' ? after(step) : finished(step))));
+  board.hold(after(...planned.map(({ step }) => step)));
   return { firewalls: new Map(planned.map(({ node, step }) => [node, step])) };
 }
 

@@ -9,7 +9,7 @@ import { arrivalsOf, proxiesOf } from '../milestones.ts';
 type Takers = Reached<'members' | 'unseen' | 'labels' | 'addons'>;
 
 export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTakers {
-  return { members: [...members, ...unseen].map(({ node }) => node.name), labels: [...labels.values()], addons: addons.all };
+  return { members: [...members, ...unseen].map(({ node }) => node.name), labels, addons: addons.all };
 }
 
 /** Nodes leave for good when all others have joined. */
