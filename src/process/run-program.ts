@@ -45,6 +45,9 @@ export async function runProgram(program: string, args: readonly string[], optio
   if (child.stdin) feed(child.stdin, stdin);
   const exitCode = await new Promise<number>((resolve, reject) => {
     child.once('error', (cause: NodeJS.ErrnoException) => {
+      // A process that the program has started would otherwise go on printing for ever.
+      child.stdout?.destroy();
+      child.stderr?.destroy();
       if (signal?.aborted) reject(new AppError('interrupted', `${program} was interrupted`, { cause }));
       else if (tooMuch.signal.aborted) reject(new AppError('program-failed', `${program} was stopped because it printed more than ${OUTPUT_LIMIT_BYTES} bytes`, { cause }));
       else if (late.aborted) reject(new AppError('program-failed', `${program} was stopped because it did not finish within ${deadlineMs / 1000} s`, { cause, retry: 'safe' }));
