@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { checkWellFormed } from '../app/plans/plan-json.ts';
+import type { RunEvent } from '../engine/events.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { toHostId } from '../plan/plan.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
@@ -24,6 +25,8 @@ interface Case {
   readonly mishap?: Mishap | undefined;
   /** The failure comes after this record of the journal. */
   readonly at?: number;
+  /** The first run is killed when this step has finished. */
+  readonly killedAfter?: string;
 }
 
 const two = ['cp-4', 'cp-5'].map((name, index) => ({ name, address: `10.0.0.${14 + index}`, role: 'control-plane', labels: {}, taints: [] }) as const);
@@ -39,7 +42,7 @@ async function deployed(controlPlanes: 3 | 5): Promise<SimWorld> {
 }
 
 /** Applies the changes in one edit. Returns each moment without a quorum or an API server while all machines had power, and whatever is wrong at the end. */
-async function problemsOf({ names, controlPlanes, mishap, at = 0 }: Case, hooks: Hooks = {}): Promise<readonly string[]> {
+async function problemsOf({ names, controlPlanes, mishap, at = 0, killedAfter }: Case, hooks: Hooks = {}): Promise<readonly string[]> {
   const chosen: readonly Edit[] = names.map((name) => edits[name]);
   const before = entries[controlPlanes];
   const entry = chosen.reduce((now, { file }) => file?.(now) ?? now, before);
@@ -56,12 +59,18 @@ async function problemsOf({ names, controlPlanes, mishap, at = 0 }: Case, hooks:
   };
   const loaded = loadedOf(clusterOf(entry));
   if (mishap !== undefined) await withMishap(world, loaded, { mishap, at });
+  const isDue = (record?: RunEvent): boolean => record?.type === 'step.finished' && record.step === killedAfter;
+  if (killedAfter !== undefined) await applyOn(world, loaded, { onRecord: ({ operator, records }) => void (isDue(records.at(-1)) && operator.kill()) });
   const problems = await goOn(world, loaded, hooks);
   return [...outages, ...problems];
 }
 
+/** kubewright rejects a new version together with new settings or with a control plane that leaves, before it changes anything. */
+const isAccepted = (names: readonly EditName[]): boolean =>
+  !names.some((name) => name.endsWith('release')) || !names.some((name) => /flag|setting|plane (leaves|moves)/.test(name));
+
 const anyCase: fc.Arbitrary<Case> = fc.record({
-  names: fc.subarray(Object.keys(edits) as EditName[], { minLength: 2, maxLength: 3 }),
+  names: fc.subarray(Object.keys(edits) as EditName[], { minLength: 2, maxLength: 3 }).filter(isAccepted),
   controlPlanes: fc.constantFrom(3, 3, 3, 5),
   mishap: fc.constantFrom(undefined, ...Object.values(mishaps)),
   at: fc.integer({ min: 1, max: 250 }),
@@ -69,9 +78,15 @@ const anyCase: fc.Arbitrary<Case> = fc.record({
 
 it('no two or three changes in one edit cost etcd its quorum or stop the last API server, whatever ends the first run', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noBias(anyCase), async (drawn) => expect(await problemsOf(drawn)).toEqual([])),
+    fc.asyncProperty(fc.noBias(anyCase), async (drawn) => {
+      expect(await problemsOf(drawn)).toEqual([]);
+    }),
     { ...cases(20), endOnFailure: true },
   );
+});
+
+it('a control plane that moves joins in the next run, if a run ends after it has left', async () => {
+  expect(await problemsOf({ names: ['a control plane moves'], controlPlanes: 3, killedAfter: 'cp-2/forget' })).toEqual([]);
 });
 
 describe('a plan that has lost the order of the restarts', () => {

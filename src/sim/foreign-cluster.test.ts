@@ -68,7 +68,7 @@ describe('a cluster that kubewright made', () => {
     expect(Object.keys(world.cluster?.configMaps ?? {})).toContain('kube-system/kubeadm-config');
     expect(Object.keys(world.cluster?.configMaps ?? {})).not.toContain('kube-system/kubewright');
     expect((await applyOn(world, loaded)).outcome?.exitCode).toBe(0);
-    expect(judgeWorld(world, cluster)).toEqual([]);
+    expect(await judgeWorld(world, cluster)).toEqual([]);
   });
 
   it('is accepted with the first defaults and without its ConfigMap', async () => {

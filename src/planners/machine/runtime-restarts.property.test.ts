@@ -59,7 +59,12 @@ describe('changed runtimes of a running cluster', () => {
         expect(steps.map(({ id }) => id).sort()).toEqual(drifted.map((name) => `${name}/prepare`).sort());
         const turns = steps.filter(isOfControlPlane);
         for (const [index, step] of turns.entries()) {
-          expect(needsOf(step)).toEqual(turns.slice(0, index).slice(-1).map(({ id }) => id));
+          expect(needsOf(step)).toEqual(
+            turns
+              .slice(0, index)
+              .slice(-1)
+              .map(({ id }) => id),
+          );
           const others = cluster.nodes.filter(({ role }) => role === 'control-plane').length - 1;
           const gated = others === 0 ? [] : [`etcd-spared ${step.id.replace('/prepare', '')}`];
           expect(step.gates.map((gate) => ('node' in gate ? `${gate.gate} ${gate.node}` : gate.gate))).toEqual(gated);

@@ -10,7 +10,7 @@ import { PIN_MARK, TOKEN_MARK, joinConfiguration, nodeRemarks } from '../documen
 import { nodeText } from '../documents/shared-text.ts';
 import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
-import { peerCertificateToJoin } from '../removal/moving-control-planes.ts';
+import { peerCertificateToJoin, mayConnectFromOtherAddress } from '../removal/moving-control-planes.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { PIN_SLOT, TOKEN_SLOT, joinStateOf, hostIdOfNode, peerURLOf, traitsOf, isControlPlane } from '../deploy/planning.ts';
@@ -50,7 +50,7 @@ export function planJoin(planning: Planning, context: NodeContext, turns: Turns,
     gates: joinsEtcd ? [{ gate: 'etcd-joinable', deadlineMs: QUORUM_DEADLINE_MS }] : [],
     actions: [
       ...(joinsEtcd ? secretActions(planning) : []),
-      ...(joinsEtcd && areMoving ? peerCertificateToJoin(planning, context) : []),
+      ...(joinsEtcd && (areMoving || mayConnectFromOtherAddress(planning, context)) ? peerCertificateToJoin(planning, context) : []),
       goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(planning, context, traits), ...(!joinsEtcd && { firstImages: firstImages(planning) }) }),
       ...modeActions(node.role, planning.defaults),
     ],

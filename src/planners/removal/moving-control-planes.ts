@@ -1,7 +1,8 @@
 import type { Action } from '../../actions/action.ts';
-import { clusterKey } from '../../facts/keys.ts';
+import { clusterKey, platformKey } from '../../facts/keys.ts';
 import { ETCD_PEER_CERTIFICATE, lastingNames, ownAddressesKey, peerCertificateKey, temporaryAddresses } from '../../facts/peer-certificate.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import { parseRange, rangeContains } from '../../model/ranges.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { StepHandle, DraftNeed } from '../board/step-handle.ts';
 import { isPlanned } from '../board/step-handle.ts';
@@ -40,6 +41,17 @@ function ownAddresses({ board, wide }: Planning, context: NodeContext): readonly
 export function areControlPlanesMoving(planning: Planning, contexts: readonly NodeContext[], rejoins: readonly Rejoin[]): boolean {
   planning.board.look({ probe: 'certificate', path: ETCD_PEER_CERTIFICATE });
   return rejoins.some((rejoin) => isMove(planning, rejoin)) || contexts.filter(isControlPlane).some((context) => temporaryOf(planning, context).length > 0);
+}
+
+const networksKey = platformKey('addresses with their networks', ({ addresses }) => addresses.map(({ address, prefixLength }) => `${address}/${prefixLength}`).join(' '));
+
+/**
+ * Whether a control plane that joins may reach others from another address than its own. If a run ended after a moving one had left, only its second address shows that it moves.
+ */
+export function mayConnectFromOtherAddress({ board }: Planning, context: NodeContext): boolean {
+  const others = (board.read(hostIdOfNode(context), networksKey) ?? '').split(' ').filter((entry) => !entry.startsWith(`${addressOf(context)}/`));
+  const peers = context.controlPlanes.members.filter(({ name }) => name !== context.node.name);
+  return others.flatMap((entry) => parseRange(entry) ?? []).some((network) => peers.some(({ address }) => rangeContains(network, address)));
 }
 
 /** Adds the new addresses to the peer certificates of control planes that will leave and join again. Returns the steps that must come before any control plane leaves or joins. */

@@ -33,7 +33,7 @@ function expireSoon({ machines }: SimWorld): void {
   }
 }
 
-/** Changes of a cluster with `cp-1` to `cp-3` and `w-1`. Any of them can be combined. */
+/** Changes of a cluster with `cp-1` to `cp-3` and `w-1`. */
 export const edits = {
   'a flag of etcd': { file: (entry) => ({ ...entry, etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } } }) },
   'a flag of the API server': { file: (entry) => ({ ...entry, extraArgs: { 'event-ttl': '2h' } }) },
