@@ -87,7 +87,7 @@ spec:
     metricsServer: { enabled: true }
 
   # Lets a running cluster that an earlier version created adopt newer defaults. New clusters have them anyway.
-  # defaults: 2
+  # defaults: [encrypted-secrets, quick-api-server-shutdown]
 
   # Control planes take snapshots of their etcd member, and keep the newest ones. With upload, they also encrypt them for your own public keys, and upload them.
   # backup:

@@ -5,9 +5,6 @@ const TOOL = 'bin/kubewright';
 /** How often a measurement on a lab is repeated. */
 export const ROUNDS = Number(process.env['KUBEWRIGHT_BENCH_ROUNDS'] ?? 3);
 
-/** Flags of API servers. Without them, open watches keep an API server for half a minute. */
-export const QUICK_END = { 'shutdown-send-retry-after': 'true', 'shutdown-delay-duration': '5s' };
-
 export interface LabHost {
   readonly name: string;
   readonly address: string;

@@ -7,7 +7,7 @@ import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { READY_STEP } from '../../src/planners/deploy/phases/settle.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { round1 } from './run-timed.ts';
-import { QUICK_END, ROUNDS } from './lab-work.ts';
+import { ROUNDS } from './lab-work.ts';
 import { awaitIdleHost, watchStolen } from './host-load.ts';
 
 const LAB = 'kwchanges';
@@ -52,7 +52,7 @@ export async function measureNodes(): Promise<object> {
     const whole = clusterFile.parse(parse((await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB])).stdout));
     const without = async (...names: readonly string[]): Promise<void> => {
       const nodes = whole.spec.nodes.filter(({ name }) => !names.includes(name));
-      await writeFile(file, stringify({ ...whole, spec: { ...whole.spec, controlPlane: { apiServer: { extraArgs: QUICK_END } }, nodes } }));
+      await writeFile(file, stringify({ ...whole, spec: { ...whole.spec, nodes } }));
     };
     await without(WORKER);
     await apply();

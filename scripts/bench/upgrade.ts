@@ -5,7 +5,7 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import { QUICK_END, labHosts, ROUNDS } from './lab-work.ts';
+import { labHosts, ROUNDS } from './lab-work.ts';
 import { middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
 
@@ -69,7 +69,7 @@ async function onNewCluster(work: string, upgrade: (work: string) => Promise<num
 async function writeClusterFile(work: string, version: string): Promise<void> {
   const { stdout } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB]);
   const whole = z.looseObject({ spec: z.looseObject({}) }).parse(parse(stdout));
-  await writeFile(fileIn(work), stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, controlPlane: { apiServer: { extraArgs: QUICK_END } } } }));
+  await writeFile(fileIn(work), stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version } } }));
 }
 
 /** Prepares the input for `bench/upgrade.sh`. */

@@ -17,6 +17,8 @@ export type ProbeRequest =
   | { readonly probe: 'machine' }
   /** How the control plane encrypts Secrets (`encryption/encryption-facts.ts`). */
   | { readonly probe: 'encryption' }
+  /** The same without asking the API server which keys it has loaded. */
+  | { readonly probe: 'encryption-keys' }
   /** What the machine knows about etcd and the API without a quorum (`own-etcd/own-etcd.ts`). */
   | { readonly probe: 'own-etcd' };
 
@@ -32,7 +34,7 @@ export interface MergedProbes {
   readonly preflight: boolean;
   readonly ledger: boolean;
   readonly machine: boolean;
-  readonly encryption: boolean;
+  readonly encryption: boolean | 'keys';
   readonly ownEtcd: boolean;
 }
 
@@ -50,7 +52,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     preflight: requests.some(({ probe }) => probe === 'preflight'),
     ledger: requests.some(({ probe }) => probe === 'ledger'),
     machine: requests.some(({ probe }) => probe === 'machine'),
-    encryption: requests.some(({ probe }) => probe === 'encryption'),
+    encryption: requests.some(({ probe }) => probe === 'encryption') || (requests.some(({ probe }) => probe === 'encryption-keys') && 'keys'),
     ownEtcd: requests.some(({ probe }) => probe === 'own-etcd'),
   };
 }

@@ -6,22 +6,30 @@ export interface EncryptionKey {
   readonly secret: string;
 }
 
+/** The flag of API servers that names the configuration. */
+export const ENCRYPTION_FLAG = 'encryption-provider-config';
+
+/** Stands in a list of keys for no encryption, under the name of its provider. Only a cluster that is adopting encryption has it. */
+export const PLAIN_TEXT = 'identity';
+
 /**
  * EncryptionConfiguration of all API servers. The first key encrypts Secrets, and every key decrypts them.
  * The provider is secretbox. Upstream's page "Encrypting Confidential Data at Rest" calls it strong. Of the others that need no key server, it finds aescbc weak, and wants a new
  * key for aesgcm after 200,000 writes.
- * `identity` is left out, because no Secret was ever stored in plain text.
  */
 export function encryptionConfig(keys: readonly EncryptionKey[]): string {
-  const resources = [{ resources: ['secrets'], providers: [{ secretbox: { keys } }] }];
+  const real = keys.filter(({ name }) => name !== PLAIN_TEXT);
+  const plain = real.length < keys.length ? [{ [PLAIN_TEXT]: {} }] : [];
+  const secretbox = real.length > 0 ? [{ secretbox: { keys: real } }] : [];
+  const resources = [{ resources: ['secrets'], providers: keys[0]?.name === PLAIN_TEXT ? [...plain, ...secretbox] : [...secretbox, ...plain] }];
   return `${JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources }, null, 2)}\n`;
 }
 
-const KEY = /"name": "(key-[0-9a-f]{8})",\s+"secret": "([A-Za-z0-9+/]{43}=)"/g;
+const KEY = /"name": "(key-[0-9a-f]{8})",\s+"secret": "([A-Za-z0-9+/]{43}=)"|"identity": \{\}/g;
 
 /** The keys in a text that is exactly such a configuration. Undefined for any other text. */
 export function encryptionKeysIn(text: string): readonly EncryptionKey[] | undefined {
-  const keys = [...text.matchAll(KEY)].map(([, name = '', secret = '']) => ({ name, secret }));
+  const keys = [...text.matchAll(KEY)].map(([, name = PLAIN_TEXT, secret = '']) => ({ name, secret }));
   return keys.length > 0 && encryptionConfig(keys) === text ? keys : undefined;
 }
 

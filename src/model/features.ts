@@ -15,6 +15,7 @@ const SINCE = {
   'rare-container-stats': 3,
   'kube-proxy-cpu-request': 4,
   'quick-flannel-start': 4,
+  'quick-api-server-shutdown': 5,
 } as const;
 
 export type Feature = keyof typeof SINCE;

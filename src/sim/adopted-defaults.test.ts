@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
+import { featureNames } from '../model/features.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -34,3 +35,20 @@ it('a cluster of an earlier version keeps its defaults until its file asks for n
   expect(await judgeWorld(world, cluster)).toEqual([]);
   for (const wanted of [adopting, cluster]) expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
 });
+
+it('adopts one default after another by its name, and ends like a new cluster', async () => {
+  const world = new SimWorld(cluster, new VirtualClock());
+  await applyOn(world, loadedOf(cluster));
+  const state = () => [world.machine('cp-2').command('kube-apiserver').toSorted(), world.cluster?.configMaps['kube-system/kubewright']];
+  const ofNewCluster = state();
+  expect(ofNewCluster[0]).toEqual(expect.arrayContaining(['--shutdown-delay-duration=5s', '--shutdown-send-retry-after=true']));
+  makeOlder(world, cluster);
+  await applyOn(world, loadedOf(cluster));
+  for (const name of featureNames.toReversed()) {
+    const { planned, outcome } = await applyOn(world, loadedOf({ ...cluster, wide: { ...cluster.wide, defaults: [name] } }));
+    expect([name, outcome?.failed, planned.plan.steps.length > 0]).toEqual([name, [], true]);
+    expect([name, (await planOn(world, loadedOf(cluster))).plan.steps]).toEqual([name, []]);
+  }
+  expect(state()).toEqual(ofNewCluster);
+  expect(await judgeWorld(world, cluster)).toEqual([]);
+}, 120_000);

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
-import { encryptionConfig, encryptionKeysIn } from '../model/encryption-config.ts';
+import { PLAIN_TEXT, encryptionConfig, encryptionKeysIn } from '../model/encryption-config.ts';
 import { keysInUse } from './secrets-in-use.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect, Work } from './work.ts';
 
 /** The configuration that the action writes. It has keys from the machine and the given key. */
 export function keysTextOf({ path, keys, given }: ActionByKind['encryption-keys'], work: Work): string {
-  const own = encryptionKeysIn(work.machine.text(path)) ?? [];
+  const own = [...(encryptionKeysIn(work.machine.text(path)) ?? []), { name: PLAIN_TEXT, secret: '' }];
   const all = given === undefined ? own : [{ name: given.name, secret: textOf([given.slot], work) }, ...own];
   return encryptionConfig(
     keys.map((name) => {

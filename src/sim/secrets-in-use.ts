@@ -1,5 +1,6 @@
+import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { EncryptionKey } from '../model/encryption-config.ts';
-import { encryptionKeysIn } from '../model/encryption-config.ts';
+import { ENCRYPTION_FLAG, encryptionKeysIn } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { keepRecent } from '../util/keep-recent.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -13,18 +14,21 @@ const idOf = ({ name, secret }: EncryptionKey): string => `${name} ${secret}`;
 /** The simulation asks for the keys of each API server at every moment. */
 const recent = keepRecent<readonly string[]>(20);
 
+const hasFlag = (server: SimMachine): boolean => server.text(manifestPath('kube-apiserver')).includes(`--${ENCRYPTION_FLAG}=${ENCRYPTION_CONFIG}`);
+
 /** The keys that the API server on this machine has loaded. */
-export function keysInUse({ memory }: SimMachine): readonly string[] {
-  const text = memory.encryption?.text ?? '';
+export function keysInUse(server: SimMachine): readonly string[] {
+  if (!hasFlag(server)) return [idOf({ name: PLAIN_TEXT, secret: '' })];
+  const text = server.memory.encryption?.text ?? '';
   return recent(text, () => (encryptionKeysIn(text) ?? []).map(idOf));
 }
 
 /** Simulates clients that constantly write a Secret through each API server, and read all Secrets through each one. An unreadable Secret is a violation. */
 export function useSecrets(world: SimWorld): void {
   const { cluster } = world;
-  const servers = [...world.machines.values()].filter((machine) => machine.has(ENCRYPTION_CONFIG) && world.isServing(machine));
+  const servers = [...world.machines.values()].filter((machine) => world.isServing(machine) && (machine.has(ENCRYPTION_CONFIG) || !hasFlag(machine)));
   if (cluster === undefined || servers.length === 0) return;
-  for (const server of servers) readConfiguration(server, world.clock.now());
+  for (const server of servers.filter(hasFlag)) readConfiguration(server, world.clock.now());
   const written = servers.flatMap((server) =>
     keysInUse(server)
       .slice(0, 1)

@@ -64,3 +64,11 @@ describe('words of other tools are understood', () => {
 function worker1(settings: string): Parts {
   return { nodes: [controlPlane(1), worker(settings)] };
 }
+
+it.each([
+  ['defaults: 2', []],
+  ['defaults: [audit-log, encrypted-secrets]', []],
+  ['defaults: [audit-log, encrypt-secrets]', [expect.stringMatching(/^defaults "encrypt-secrets" is not .* -> write encrypted-secrets$/)]],
+  ['defaults: 4', [expect.stringContaining('defaults 4 is not a list of names')]],
+  ['defaults: audit-log', [expect.stringContaining('-> write names in brackets')]],
+])('%s', (spec, problems) => expect(unknownKeysOf(inSpec(spec))).toEqual(problems));

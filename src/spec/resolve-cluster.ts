@@ -97,7 +97,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
     addons: Object.fromEntries(Object.entries(spec.addons).map(([key, { enabled }]) => [key, enabled])),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
-    ...(spec.defaults !== undefined && { defaults: spec.defaults }),
+    ...(spec.defaults !== undefined && { defaults: typeof spec.defaults === 'number' ? spec.defaults : [...new Set(spec.defaults)].sort(compareStrings) }),
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
     registries: resolveRegistries(spec.registries),

@@ -37,7 +37,24 @@ function issueFindings(issue: z.core.$ZodIssue, raw: unknown): readonly SpecFind
   if (isProblemCode(issue.message)) return [formFinding(issue.message, path, value, 'value')];
   if (value === undefined) return [missingKey(path, issue)];
   if (issue.code === 'invalid_value') return [notAllowed(path, value, issue.values.map(String))];
+  const choices = issue.code === 'invalid_union' ? choiceFindings(issue, path, raw) : [];
+  if (choices.length > 0) return choices;
   return [wrongType(path, value, issue.code === 'invalid_type' ? issue.expected : issue.code)];
+}
+
+/** For a key that takes a list of names, or one of some values. None for other unions. */
+function choiceFindings({ errors }: z.core.$ZodIssueInvalidUnion, path: DocumentPath, raw: unknown): readonly SpecFinding[] {
+  const refused = errors.flat().filter(({ code }) => code === 'invalid_value');
+  const ofItems = refused.filter((issue) => issue.path.length > 0).flatMap((issue) => issueFindings({ ...issue, path: [...path, ...issue.path] }, raw));
+  if (ofItems.length > 0 || refused.length === 0) return ofItems;
+  return [
+    {
+      code: 'value-not-allowed',
+      path,
+      message: `${lastKey(path)} ${shown(valueAt(raw, path))} is not a list of names`,
+      fix: 'write names in brackets, such as [NAME]. docs/cluster-file.md lists them',
+    },
+  ];
 }
 
 function unknownKey(path: DocumentPath, raw: unknown): SpecFinding {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { featureNames } from '../model/features.ts';
 import { isIPv4Address, parseRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
@@ -230,11 +231,9 @@ const spec = z.strictObject({
     .strictObject({ metricsServer: z.strictObject({ enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs') }).prefault({}) })
     .prefault({}),
   defaults: z
-    .literal(2)
+    .union([z.array(z.enum(featureNames)), z.literal(2)])
     .optional()
-    .describe(
-      'lets a running cluster adopt newer defaults that are safe to adopt. Without it, a cluster keeps the defaults of its creation. New clusters always get the newest ones',
-    ),
+    .describe('newer defaults that a running cluster adopts, by name. It cannot give them up again. `2` stands for the first eight. New clusters always get all'),
   rollout: rollout.prefault({}),
   pools: z.record(form('pool-name-invalid', isClusterName), pool).default({}).describe('settings for several nodes, by the name of the pool'),
   nodes: z

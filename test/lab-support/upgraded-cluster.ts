@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import { stringify } from 'yaml';
-import { QUICK_END } from '../../scripts/bench/lab-work.ts';
 import { etcdctl } from './etcd.ts';
 import { kubewright, mustKubewright } from './kubewright.ts';
 import type { Ended } from './kubewright.ts';
@@ -65,10 +64,7 @@ export class UpgradedCluster {
   async write(version: string, names: readonly string[] = NODES): Promise<void> {
     const whole = await readClusterFile(this.#lab.name);
     const nodes = whole.spec.nodes.filter(({ name }) => names.includes(String(name)));
-    writeFileSync(
-      this.file,
-      stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, controlPlane: { apiServer: { extraArgs: { ...QUICK_END, ...this.#flags } } }, nodes } }),
-    );
+    writeFileSync(this.file, stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, controlPlane: { apiServer: { extraArgs: this.#flags } }, nodes } }));
   }
 
   run(...words: readonly string[]): Promise<Ended> {

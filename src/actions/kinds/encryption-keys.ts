@@ -1,5 +1,5 @@
 import { encryptionFactsKey } from '../../facts/keys.ts';
-import { encryptionConfig } from '../../model/encryption-config.ts';
+import { PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
@@ -30,16 +30,24 @@ export function printSecret(path: string, name: string): string {
   return `sed -n ${quote(`/"name": "${name}"/{n;s/${SECRET.replaceAll('/]', '\\/]')}/\\1/p;}`)} ${quote(path)} | tr -d '\\n'`;
 }
 
+const realKeys = (keys: readonly string[]): readonly string[] => keys.filter((name) => name !== PLAIN_TEXT);
+
+function wordsOf([first = '', ...others]: readonly string[]): string {
+  if (first === PLAIN_TEXT) return `store Secrets in plain text for now${others.length === 0 ? '' : `, and also decrypt those of ${others.join(', ')}`}`;
+  if (others.includes(PLAIN_TEXT)) return `encrypt Secrets with ${first}, and also read those in plain text`;
+  return `encrypt Secrets with ${first}${others.length === 0 ? ' only' : `, and also decrypt those of ${others.join(', ')}`}`;
+}
+
 function writeConfig({ path, keys, given }: EncryptionKeysAction): string {
   const [before = '', ...others] = encryptionConfig(keys.map((name) => ({ name, secret: MARK }))).split(MARK);
   const secret = (name: string): string => (given?.name === name ? `cat "$KW_IN/${inputName(given.slot)}"` : printSecret(path, name));
-  return [command('printf', '%s', before), ...others.flatMap((text, index) => [secret(keys[index] ?? ''), command('printf', '%s', text)])].join('\n  ');
+  return [command('printf', '%s', before), ...others.flatMap((text, index) => [secret(realKeys(keys)[index] ?? ''), command('printf', '%s', text)])].join('\n  ');
 }
 
 export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
-  words: ({ keys: [first = '', ...others] }) => `encrypt Secrets with ${first}${others.length === 0 ? ' only' : `, and also decrypt those of ${others.join(', ')}`}`,
+  words: ({ keys }) => wordsOf(keys),
   details: () => ({}),
-  probes: () => [{ probe: 'encryption' }],
+  probes: () => [{ probe: 'encryption-keys' }],
   progress: ({ keys }, reading) => {
     const fact = reading.read(encryptionFactsKey);
     if (fact.state !== 'known') return 'unknown';
@@ -48,7 +56,7 @@ export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
   script: (action) => ({
     shell: [
       `(umask 077; {\n  ${writeConfig(action)}\n} > "$KW_IN/new")`,
-      `[ "$(grep -c ${quote(SECRET.replace('$', ''))} "$KW_IN/new")" = ${action.keys.length} ] || { printf '%s lacks a key\\n' ${quote(action.path)}; exit ${DRIFTED_EXIT}; }`,
+      `[ "$(grep -c ${quote(SECRET.replace('$', ''))} "$KW_IN/new")" = ${realKeys(action.keys).length} ] || { printf '%s lacks a key\\n' ${quote(action.path)}; exit ${DRIFTED_EXIT}; }`,
       command('kw_put_secret', action.path, '600', 'root:root'),
     ].join('\n'),
     inputs: action.given === undefined ? [] : [action.given.slot],

@@ -1,6 +1,6 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { encryptionConfig, encryptionKeysIn } from '../../model/encryption-config.ts';
+import { PLAIN_TEXT, encryptionConfig, encryptionKeysIn } from '../../model/encryption-config.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { Planned, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
@@ -44,6 +44,21 @@ describe('the keys of a control plane', () => {
       ).toMatchObject({ exitCode: 0, output: [] });
       expect(encryptionKeysIn(readFileSync(path(), 'utf8'))).toEqual(keys);
       expect(statSync(path()).mode & 0o777).toBe(0o600);
+    }
+  });
+
+  it('begin with plain text in a cluster that adopts encryption', () => {
+    const secretbox = { secretbox: { keys: [NEXT] } };
+    const rounds = [
+      { keys: [PLAIN_TEXT], providers: [{ identity: {} }] },
+      { keys: [PLAIN_TEXT, NEXT.name], providers: [{ identity: {} }, secretbox] },
+      { keys: [NEXT.name, PLAIN_TEXT], providers: [secretbox, { identity: {} }] },
+      { keys: [NEXT.name], providers: [secretbox] },
+    ];
+    for (const [round, { keys, providers }] of rounds.entries()) {
+      expect(give(keys, round === 1)).toMatchObject({ exitCode: 0, output: [] });
+      expect(JSON.parse(readFileSync(path(), 'utf8'))).toMatchObject({ resources: [{ resources: ['secrets'], providers }] });
+      expect(encryptionKeysIn(readFileSync(path(), 'utf8'))?.map(({ name }) => name)).toEqual(keys);
     }
   });
 

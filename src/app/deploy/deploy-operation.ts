@@ -7,6 +7,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { saveEditedFile } from '../files/save-edited-file.ts';
 import type { Operation } from '../flow/operation.ts';
 import { concernedFleet } from '../look/concerned-fleet.ts';
+import { partListsOf } from '../look/part-lists-of.ts';
 import { refuseUnreviewed } from '../refusals/refuse-unreviewed.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { verifyApplied } from './verify-applied.ts';
@@ -65,7 +66,7 @@ const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies re
 
 /** Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one. */
 function awaitsNetworkPlugin({ loaded, json }: PlannedCluster): boolean {
-  return loaded.cluster.wide.network.plugin === 'none' && json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
+  return partListsOf(loaded.cluster).network.owner === 'user' && json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
 }
 
 /** If the lock cannot be written, the deployment continues. */

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { encryptionConfig } from '../../model/encryption-config.ts';
+import { PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { ENCRYPTION_STATE, parseEncryption, printEncryption } from './encryption-facts.ts';
@@ -48,4 +48,11 @@ it('reads what a simulated control plane prints, and nothing out of a text of an
   const facts = { keys: ['key-0a1b2c3d'], digest: sha256('a'), loaded: sha256('b') };
   expect(parseEncryption(printEncryption(facts))).toEqual(facts);
   expect(parseEncryption('key|key-0a1b2c3d\nfile|\u001B[31m\nloaded|x\n')).toEqual({ keys: [], digest: '', loaded: '' });
+});
+
+const PLAIN = { name: PLAIN_TEXT, secret: '' };
+
+it.each([[[PLAIN]], [[PLAIN, KEYS[0]!]], [[KEYS[0]!, PLAIN]]])('names plain text at its place among the keys: %#', (keys) => {
+  const text = encryptionConfig(keys);
+  expect(parseEncryption(answer(text, metricsOf(sha256(text))))).toEqual({ keys: keys.map(({ name }) => name), digest: sha256(text), loaded: sha256(text) });
 });

@@ -3,7 +3,7 @@ import type { MergedProbes } from '../probe-request.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { PREFLIGHT } from '../preflight/preflight-script.ts';
 import { LEDGER_STATE } from '../ledger/ledger-script.ts';
-import { ENCRYPTION_STATE } from '../encryption/encryption-facts.ts';
+import { ENCRYPTION_KEYS, ENCRYPTION_STATE } from '../encryption/encryption-facts.ts';
 import { DEPLOYED_PROGRAMS } from '../machine/programs.ts';
 import { machineSections } from '../machine/running-machine.ts';
 import { OWN_ETCD_STATE } from '../own-etcd/own-etcd.ts';
@@ -55,7 +55,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
     ['machine', probes.machine ? MACHINE_STATE : ':'],
-    ['encryption', probes.encryption ? ENCRYPTION_STATE : ':'],
+    ['encryption', probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE],
     ['ownetcd', probes.ownEtcd ? OWN_ETCD_STATE : ':'],
   ];
 }
@@ -115,7 +115,7 @@ const POD_HOSTS = `${textsShell('/var/lib/kubelet/pods/*/etc-hosts', HOST_NETWOR
  * Throws a plain error for a name with `|` or a control character. `runsShell` lists kubewright's own runs in the format of the host adapter.
  */
 export function hostScript(probes: MergedProbes, runsShell: string): string {
-  const unaskable = Object.values<readonly string[] | boolean>({ ...probes })
+  const unaskable = Object.values<MergedProbes[keyof MergedProbes]>({ ...probes })
     .flat()
     .find((name) => typeof name === 'string' && !isAskable(name));
   if (unaskable !== undefined) throw new Error(`${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`);

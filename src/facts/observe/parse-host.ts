@@ -51,7 +51,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
-    ...(probes.encryption && { encryption: parseEncryption(of('encryption')) }),
+    ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),
     ...(probes.ownEtcd && { ownEtcd: parseOwnEtcd(of('ownetcd')) }),
   };
 }

@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 import type { Features } from '../../model/features.ts';
 import { featuresOfRecord, featuresOfVersion } from '../../model/features.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
@@ -81,4 +82,9 @@ export function defaultsOfCluster(board: DraftBoard): Features {
   const recorded = applied === undefined ? ofFlags : featuresOfRecord(applied);
   // Encrypted Secrets cannot be read without the key, even if the record is older.
   return ofFlags.has('encrypted-secrets') && !recorded.has('encrypted-secrets') ? new Set([...recorded, ...featuresOfVersion(3)]) : recorded;
+}
+
+/** Whether kubeadm gives API servers a file with keys for Secrets. */
+export function configuresEncryption(board: DraftBoard): boolean {
+  return heldFlags(heldConfiguration(board) ?? {}).apiServer.some(({ name }) => name === ENCRYPTION_FLAG);
 }

@@ -109,10 +109,11 @@ it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
 });
 
 it.each([
-  [undefined, 4],
+  [undefined, 5],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":2}', 3],
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":3}', 3],
-  ['{"networkPlugin":"flannel","kubelet":{},"defaults":9}', 4],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":4}', 4],
+  ['{"networkPlugin":"flannel","kubelet":{},"defaults":9}', 5],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
   const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
     configMaps: { ...configMaps, 'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) } },

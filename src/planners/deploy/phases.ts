@@ -4,6 +4,7 @@ import { announceMoves } from './phases/announce-moves.ts';
 import { changeSettings } from './phases/change-settings.ts';
 import { clearEtcd } from './phases/clear-etcd.ts';
 import { create } from './phases/create.ts';
+import { encryptSecrets } from './phases/encrypt-secrets.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
 import { installAddons } from './phases/install-addons.ts';
@@ -47,6 +48,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(rejoin)
     .next(finishNodes)
     .next(remove)
+    .next(encryptSecrets)
     .next(settle)
     .next(closeFirewalls).reached;
 }

@@ -58,6 +58,10 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
     { feature: 'short-lived-tokens', name: constant('service-account-extend-token-expiration'), value: constant('false') },
     /** CIS 1.2.5: API servers send requests for logs and commands only to kubelets with a certificate of the cluster. */
     { feature: 'signed-kubelet-certificates', name: constant('kubelet-certificate-authority'), value: constant('/etc/kubernetes/pki/ca.crt') },
+    /** An API server that stops first leaves the proxies and the service `kubernetes`, and serves on meanwhile. */
+    { feature: 'quick-api-server-shutdown', name: constant('shutdown-delay-duration'), value: constant('5s') },
+    /** It then ends 2 s after its last request. Otherwise, open watches keep it until the kubelet kills it after 30 s. */
+    { feature: 'quick-api-server-shutdown', name: constant('shutdown-send-retry-after'), value: constant('true') },
   ],
   controllerManager: [
     /**

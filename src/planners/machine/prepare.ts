@@ -11,6 +11,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import type { NodeContext, Role } from '../../model/cluster.ts';
 import { archivesOf, programsOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { firstKeysActions } from '../rotate/adopt-encryption.ts';
 import { artifactRef, blobOf } from './artifact-refs.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { byNode, after } from '../board/step-handle.ts';
@@ -129,6 +130,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     ...patchFiles(context, traits).map(file),
     ...unwantedPatches(context).map((path) => goal({ kind: 'absent', path, because: 'the cluster file has no flags for it on this node', secret: false })),
     ...(context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : []).map(file),
+    ...firstKeysActions(planning, context),
     // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
     ...(joinStateOf(planning, context) === 'joined' ? [] : apiProxyFiles(apiProxyOf(context))).map(file),
     ...hostsActions(planning, context),

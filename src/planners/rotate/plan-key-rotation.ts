@@ -2,17 +2,18 @@ import { joinProbes } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { PLAIN_TEXT } from '../../model/encryption-config.ts';
 import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { toHostId, slotId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { after } from '../board/step-handle.ts';
-import type { StepHandle } from '../board/step-handle.ts';
+import type { SomeStep, StepHandle } from '../board/step-handle.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import type { Rotatable, RotationObstacle } from './rotation-obstacle.ts';
-import { whatCanRotate } from './rotation-obstacle.ts';
+import { APPLY_FIRST, obstacle, whatCanRotate } from './rotation-obstacle.ts';
 
 export interface RotationInput {
   readonly cluster: Cluster;
@@ -36,22 +37,24 @@ export function planKeyRotation({ cluster, desired, snapshot }: RotationInput): 
   const board = new DraftBoard(snapshot);
   const found = whatCanRotate(board, cluster);
   if ('obstacle' in found) return found;
-  draftRounds(board, found);
+  if (found.rotation.old === PLAIN_TEXT) return obstacle('the cluster has not finished adopting the encryption of Secrets', APPLY_FIRST);
+  draftRounds(board, found, []);
   return { plan: board.plan(desired), rotation: found.rotation };
 }
 
 /** Describes a round by its number of keys and the first of them. */
-function wordsOf(keys: HeldKeys, { next }: KeyRotation): { readonly id: string; readonly title: string } {
-  if (keys.length === 1) return { id: 'old-key-gone', title: 'remove the old key' };
+function wordsOf(keys: HeldKeys, { old, next }: KeyRotation): { readonly id: string; readonly title: string } {
+  if (keys.length === 1) return { id: 'old-key-gone', title: old === PLAIN_TEXT ? 'stop accepting Secrets in plain text' : 'remove the old key' };
   return keys[0] === next ? { id: 'new-key-first', title: 'encrypt Secrets with the new key' } : { id: 'new-key-known', title: 'add the new key for decryption' };
 }
 
-function draftRounds(board: DraftBoard, { held, rotation }: Rotatable): void {
+/** Drafts the rounds that are left, after these steps. */
+export function draftRounds(board: DraftBoard, { held, rotation }: Rotatable, first: readonly SomeStep[]): void {
   const { next, rounds } = rotation;
   const names = held.map(({ name }) => name);
   const slot: Slot<'text'> = { slot: slotId('encryption-key'), type: 'text', secret: true, shown: `${next} of the cluster` };
   const present = [...new Map(held.map(({ keys }) => [keys.join(' '), keys])).values()];
-  let before = planProof(board, 'cluster/keys-in-use', { names, keys: present, needs: [] });
+  let before = planProof(board, 'cluster/keys-in-use', { names, keys: present, needs: first });
   for (const keys of rounds) {
     const { id, title } = wordsOf(keys, rotation);
     const isFirst = keys.length > 1 && keys[0] !== next;
@@ -67,7 +70,7 @@ function draftRounds(board: DraftBoard, { held, rotation }: Rotatable): void {
 interface Proof {
   readonly names: readonly string[];
   readonly keys: readonly HeldKeys[];
-  readonly needs: readonly StepHandle[];
+  readonly needs: readonly SomeStep[];
 }
 
 /** Drafts a proof. Later steps wait for it until every API server uses these keys. */

@@ -37,7 +37,7 @@ export function whatCanRotate(board: DraftBoard, { nodes, wide }: Cluster): Rota
   if (held.every(({ digest }) => digest === ''))
     return obstacle(
       `cluster ${wide.name} was created without encryption of Secrets`,
-      'follow https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/ to encrypt them. New clusters encrypt them from the start',
+      'to encrypt them, write defaults: [encrypted-secrets] below spec in the cluster file, and run kubewright apply',
     );
   const rotation = rotationOf(held.map(({ keys }) => keys));
   if (rotation !== undefined) return { held, rotation };

@@ -1,5 +1,6 @@
 import { KUBELET_SERVING_CERTIFICATE, KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { PLAIN_TEXT } from '../../model/encryption-config.ts';
 import { NO_FEATURES } from '../../model/features.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
@@ -23,11 +24,14 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
     const own: KubeadmDocuments['own'] = { name, advertiseAddress, kubeletArgs: [{ name: 'node-ip', value: advertiseAddress }], token: '', pins: [], endpoint: '' };
     if (role === 'control-plane') writeManifests(machine, own, parseYamlOnce<ClusterDocument>(configuration));
     machine.remove(...machine.paths(API_SERVER_DIR), KUBELET_SERVING_CERTIFICATE);
+    const { encryption: _loaded, ...memory } = machine.memory;
+    machine.memory = memory;
     machine.stop(KUBELET_APPROVER_UNIT);
     machine.enable(KUBELET_APPROVER_UNIT, false);
     startKubelet(machine, own, kubelet);
   }
   const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...configMaps } = cluster.configMaps;
+  cluster.secrets = { 'default/old': `${PLAIN_TEXT} ` };
   cluster.configMaps = {
     ...configMaps,
     ...foreignObjects({

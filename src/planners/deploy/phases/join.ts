@@ -23,7 +23,8 @@ export function join({ planning, creator, leaving }: Deployment, reached: Before
   const proxies = byNode(joining, (context) => planProxy(planning, context, prepared.get(context.node.name)?.machine, after(authority)));
   const coming = [...joining, ...leaving.rejoins.map(({ context }) => context)];
   const token = creator === undefined && coming.length > 0 ? planToken(planning, api) : reached.creation?.token;
-  const keys = coming.some(isControlPlane) ? planSharedKeys(planning, creator, api) : undefined;
+  // New settings may bring a file that joining control planes need too.
+  const keys = coming.some(isControlPlane) ? planSharedKeys(planning, creator, [...api, ...after(...settings.restarts)]) : undefined;
   const memberProofs = byNode(keys === undefined ? [] : members.filter(isControlPlane), (context) => proveMember(planning, context, reached));
   const proofs = withSteps(reached.proofs, memberProofs);
   const shared = [...after(...upgraded), ...api, ...after(...settings.shared)];
