@@ -125,6 +125,7 @@ describe('help', () => {
            --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
            --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
            --take-over RUN            end this run, which may still be active, and take its locks; the error about the lock shows its ID
+           --stats                    after the run, show round trips and bytes for each machine
            --verify/--no-verify       run the checks of verify after a run that changed something [default = true]
         -y --yes                      do not ask before changing nodes
         -h --help                     print this help
@@ -183,7 +184,7 @@ describe('help', () => {
   });
 
   it.each([
-    ['plan', '  -f --file FILE                cluster file, or - for standard input [default = cluster.yaml]'],
+    ['plan', '  -f --file FILE                  cluster file, or - for standard input [default = cluster.yaml]'],
     ['plan', '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]'],
     ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
     ['reset', '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE=NAME]... [--yes]'],
@@ -222,7 +223,7 @@ describe('a wrong command line', () => {
     ['lab up --control-plane 1', 'unknown flag --control-plane', 'did you mean --control-planes? see kubewright lab up --help'],
     ['plan --allow remove=w-1', 'unknown flag --allow', 'plan changes nothing and needs no consent. Pass --allow to kubewright apply'],
     ['plan -x', 'unknown flag -x', 'see kubewright plan --help'],
-    ['plan -o yaml', '--output takes text or json, not "yaml"', 'see kubewright plan --help'],
+    ['plan -o yaml', '--output takes text, json or markdown, not "yaml"', 'see kubewright plan --help'],
     ['lab up --workers many', '--workers "many": write a whole number', 'see kubewright lab up --help'],
     ['lab up --workers -1', '--workers "-1": write a whole number', 'see kubewright lab up --help'],
     ['lab start', 'MACHINE is missing', 'see kubewright lab start --help'],

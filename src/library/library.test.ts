@@ -59,7 +59,7 @@ describe('a cluster', () => {
 describe('apply', () => {
   it('builds the cluster, and emits the events of the command', async () => {
     expect(first).toMatchObject({ ok: true, result: 'succeeded', exitCode: 0, stepsRun: first.plan.steps.length, failures: [], skipped: [], verification: { ok: true } });
-    expect(judgeWorld(deployed, model)).toEqual([]);
+    expect(await judgeWorld(deployed, model)).toEqual([]);
     expect(events.map((event) => eventSchema.parse(event)).at(-1)).toMatchObject({ type: 'run.finished', verification: { ok: true } });
     expect(await apply(on(deployed), cluster)).toMatchObject({ ok: true, stepsRun: 0, verification: undefined });
   });

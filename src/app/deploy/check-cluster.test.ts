@@ -11,7 +11,7 @@ import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 
 const loaded = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
-const nothingThere = { stat: '#complete\n', links: '', sha256: '', texts: '', processes: '', etcddata: '', runs: '', lock: '' };
+const nothingThere = { stat: '#complete\n', links: '', sha256: '', texts: '', processes: '', etcddata: '', runs: '', lock: '', machine: '' };
 
 /** A machine on which nothing is installed, with an identity of its own. `swap` and `user` are its problems. */
 function answerOf(number: number, address: string, { swap = 0, user = 0 } = {}): string {

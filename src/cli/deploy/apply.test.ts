@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ApplyContext } from '../../app/run/apply-cluster.ts';
 import { readReviewedPlan } from '../../app/files/reviewed-plan.ts';
-import { refuseUnreviewed } from '../../app/refusals/refuse-unreviewed.ts';
 import { eventSchema } from '../../contract/event.ts';
 import type { PlanStepJson } from '../../contract/plan.ts';
 import type { FindingJson } from '../../contract/report.ts';
@@ -214,7 +213,7 @@ it('says what a stop waits for, and ends with the code of the signal', async () 
 it('runs only a plan that was reviewed, if one is named', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'kubewright-reviewed-'));
   const path = join(directory, 'plan.json');
-  const reviewedPlan = async () => ({ readReviewedPlan, refuseUnreviewed });
+  const reviewedPlan = async () => ({ readReviewedPlan });
   const applied = async (steps: readonly PlanStepJson[]) => {
     const { verbs, calls } = plannedWorld({ steps });
     const { exitCode, stderr } = await runOnBench(['apply', '--yes', '--plan', path], { verbs: { ...verbs, reviewedPlan } });
@@ -224,7 +223,7 @@ it('runs only a plan that was reviewed, if one is named', async () => {
   const { stdout } = await runOnBench(['plan', '-o', 'json'], { verbs: plannedWorld().verbs });
   writeFileSync(path, stdout);
   expect(await applied(twoSteps)).toEqual({ exitCode: 0, isApplied: true, stderr: '' });
-  expect(await applied([...twoSteps, { ...twoSteps[0]!, id: 'cp-1/more', title: 'do more' }])).toMatchObject({
+  expect(await applied([...twoSteps, { ...twoSteps[0]!, id: 'cp-1/more', title: 'do more', actions: [{ kind: 'file', role: 'goal', title: 'write a file' }] }])).toMatchObject({
     exitCode: 5,
     isApplied: false,
     stderr: expect.stringContaining('not reviewed: cp-1/more: do more'),
