@@ -139,12 +139,16 @@ export const imageBaseSuite = 'bookworm';
 
 /** The version of an artifact in a release. Archives end in `+2` if they are assembled in the second way, so that locks and bundles show which they have. */
 export function artifactVersion(release: Release, name: ArtifactName): string {
-  if (isBinaryName(name)) return release.versions[componentOf[name]];
+  if (isBinaryName(name)) return `${release.versions[componentOf[name]]}${isStaticContainerd(release, name) ? '+static' : ''}`;
   if (name === 'host-packages') return hostPackagesOf.suite;
   if (imageBases.includes(name)) return imageBaseSuite;
   const component = name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
   return `${release.versions[component]}${release.imageSet === 'assembled-2' ? '+2' : ''}`;
 }
+
+/** Upstream publishes two builds of each version. */
+const isStaticContainerd = ({ imageSet, hasDynamicContainerd }: Release, name: BinaryName): boolean =>
+  componentOf[name] === 'containerd' && imageSet === 'published' && hasDynamicContainerd !== true;
 
 /** The file's base name. Network configurations find a CNI plugin by it. */
 export function artifactFileName(name: ArtifactName): string {

@@ -62,14 +62,17 @@ export interface HeldArtifacts {
 }
 
 /**
- * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images of kubewright 0.1.0 for this version of
+ * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or the containerd of kubewright 0.1.0 for this version of
  * Kubernetes, the release keeps them, so that an update of kubewright changes nothing in a cluster.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
   const { current, first } = releasesFrom(maker, release);
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return current;
-  return held.artifacts.some(({ name, version }) => name === telling && version === artifactVersion(first, telling)) ? first : current;
+  const keeps = (wanted: ArtifactName): boolean => held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(first, wanted));
+  // The lock of a cluster without network policies tells nothing about the images, but has containerd.
+  const images = keeps(telling) ? first : current;
+  return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
 }
 
 /** The release with the images that this source has today, and with those that it had in kubewright 0.1.0. */
@@ -81,5 +84,5 @@ export function releasesFrom(maker: MakerName, release: Release): Readonly<Recor
     images: { ...release.images, ...upstreamImages, 'kube-router': image },
     imageSet: 'published',
   });
-  return { current: published(upstreamPolicy), first: published(firstUpstreamPolicy) };
+  return { current: published(upstreamPolicy), first: { ...published(firstUpstreamPolicy), hasDynamicContainerd: true } };
 }

@@ -62,6 +62,8 @@ export interface Release extends Pick<Minor, 'minor' | 'settings'> {
   /** Full image names with tags, as manifests and the container runtime use them. */
   readonly images: Readonly<Record<ImageRole, ClusterScoped<string>>>;
   readonly imageSet: ImageSet;
+  /** kubewright 0.1.0 downloaded the containerd that needs glibc 2.35, which RHEL 9 lacks. Its locks and bundles keep it. */
+  readonly hasDynamicContainerd?: boolean;
   /** The tags that kubeadm of this release names. */
   readonly tags: KubeadmTags;
 }

@@ -6,7 +6,7 @@ import type { Parts } from '../../parts/parts-of.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plansEtcdBridge, plannedParts } from '../../planners/deploy/plan-deploy.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource } from './artifact-source.ts';
+import type { ArtifactSource, WantedArtifacts } from './artifact-source.ts';
 
 interface Group {
   readonly names: readonly string[];
@@ -49,5 +49,5 @@ export function artifactsForPlan(source: ArtifactSource, input: Pick<DeployInput
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */
-export const gettingWords = (missing: number, { cost, release }: ArtifactSource): string =>
-  `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts ensure --kubernetes ${release.kubernetes}`;
+export const gettingWords = (missing: number, { cost, release }: ArtifactSource, wanted: WantedArtifacts): string =>
+  `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts ensure --kubernetes ${release.kubernetes} --arch ${[...wanted.keys()].join(',')}`;

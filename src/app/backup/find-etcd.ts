@@ -35,7 +35,8 @@ export async function findEtcd(kubernetes: string, search: EtcdSearch): Promise<
   if (workstationGraph('upstream', release) === undefined || (await makerInCache(release)) !== 'upstream') return undefined;
   return obtain('upstream', release, search).catch((cause: unknown) => {
     if (!isFailure(cause)) throw cause;
-    return void search.onProgress(cause.message);
+    search.onProgress(cause.message);
+    return undefined;
   });
 }
 

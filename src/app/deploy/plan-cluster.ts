@@ -124,7 +124,7 @@ async function obtainArtifacts(loaded: LoadedCluster, source: ArtifactSource, lo
   const missing = await source.countMissing(wanted);
   if (missing === 0) return { obtained: await source.obtain(wanted), look };
   refuseWhatCannotBe(loaded, look.input.snapshot, planDeploy({ ...look.input, aside: look.aside }));
-  context.onProgress(gettingWords(missing, source));
+  context.onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);
   context.onProgress('looking at the machines again, because the first look is old');
   const fresh = await lookAgain(look, context);

@@ -68,7 +68,7 @@ async function obtainLast({ cluster }: LoadedCluster, snapshot: Snapshot, { last
   const missing = await last.countMissing(wanted);
   if (missing > 0) {
     await tryPlan();
-    onProgress(gettingWords(missing, last));
+    onProgress(gettingWords(missing, last, wanted));
   }
   await last.obtain(wanted);
 }

@@ -70,7 +70,7 @@ function madeOnce(file: PublishedFile): Uint8Array {
 }
 
 function archiveOf({ programs, url }: PublishedFile): Uint8Array {
-  return archiveWith(url, Object.fromEntries(Object.entries(programs).map(([name, member = '']) => [member, `program ${name} of ${basename(url)}`])));
+  return archiveWith(url, Object.fromEntries(Object.entries(programs).map(([name, member]) => [member, `program ${name} of ${basename(url)}`])));
 }
 
 /** An archive in the format of the URL, with these texts by their paths. */

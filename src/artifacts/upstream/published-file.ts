@@ -27,13 +27,14 @@ const KUBERNETES_SIGNER: Signer = { identity: 'krel-staging@k8s-releng-prod.iam.
 const CNI_PROGRAMS = ['bridge', 'loopback', 'host-local', 'portmap', 'bandwidth', 'firewall', 'tuning'] as const;
 
 /** The files that machines of a cluster get, as upstream publishes them for Linux, in the order in which a host needs them. */
-export function publishedFiles({ versions }: Release, architecture: Architecture, sites: UpstreamSites): readonly PublishedFile[] {
+export function publishedFiles({ versions, hasDynamicContainerd }: Release, architecture: Architecture, sites: UpstreamSites): readonly PublishedFile[] {
   const of = (project: string, version: string, file: string): string => `${sites.github}/${project}/releases/download/v${version}/${file}`;
-  const known = (name: PublishedName & Component): Pick<PublishedFile, 'version' | 'sha256'> => ({
+  const known = (name: PublishedName & Component, published: PublishedName = name): Pick<PublishedFile, 'version' | 'sha256'> => ({
     version: versions[name],
-    sha256: publishedDigest(name, versions[name], architecture),
+    sha256: publishedDigest(published, versions[name], architecture),
   });
-  const containerd = of('containerd/containerd', versions.containerd, `containerd-${versions.containerd}-linux-${architecture}.tar.gz`);
+  const build = hasDynamicContainerd === true ? 'containerd' : 'containerd-static';
+  const containerd = of('containerd/containerd', versions.containerd, `${build}-${versions.containerd}-linux-${architecture}.tar.gz`);
   const runc = of('opencontainers/runc', versions.runc, `runc.${architecture}`);
   const crictl = of('kubernetes-sigs/cri-tools', versions.crictl, `crictl-v${versions.crictl}-linux-${architecture}.tar.gz`);
   const cni = of('containernetworking/plugins', versions['cni-plugins'], `cni-plugins-linux-${architecture}-v${versions['cni-plugins']}.tgz`);
@@ -47,7 +48,7 @@ export function publishedFiles({ versions }: Release, architecture: Architecture
   const archive = { isArchive: true } as const;
   return [
     ...kubernetes,
-    { ...archive, ...known('containerd'), url: containerd, sumsUrl: `${containerd}.sha256sum`, programs: Object.fromEntries(inBin.map((name) => [name, `bin/${name}`])) },
+    { ...archive, ...known('containerd', build), url: containerd, sumsUrl: `${containerd}.sha256sum`, programs: Object.fromEntries(inBin.map((name) => [name, `bin/${name}`])) },
     { ...known('runc'), url: runc, sumsUrl: of('opencontainers/runc', versions.runc, 'runc.sha256sum'), programs: { runc: '' }, isArchive: false },
     { ...archive, ...known('crictl'), url: crictl, sumsUrl: `${crictl}.sha256`, programs: { crictl: 'crictl' } },
     { ...archive, ...known('cni-plugins'), url: cni, sumsUrl: `${cni}.sha256`, programs: Object.fromEntries(CNI_PROGRAMS.map((name) => [`cni-${name}`, name])) },
