@@ -13,23 +13,15 @@ export interface ProcessIdentity {
 const STATE_FIELD = 0;
 const START_TICKS_FIELD = 19;
 
-let own: Promise<ProcessIdentity> | undefined;
-
 /** The identity of the current process. */
-export function ownIdentity(): Promise<ProcessIdentity> {
-  own ??= identify();
-  return own;
-}
-
-async function identify(): Promise<ProcessIdentity> {
+export async function ownIdentity(): Promise<ProcessIdentity> {
   return { host: hostname(), boot: await bootId(), pid: process.pid, started: (await startOf(process.pid)) ?? 'unknown' };
 }
 
 /** Whether the process still runs. A process on another machine cannot be checked and counts as alive. */
 export async function isAlive(identity: ProcessIdentity): Promise<boolean> {
-  const self = await ownIdentity();
-  if (identity.host !== self.host) return true;
-  if (identity.boot !== self.boot) return false;
+  if (identity.host !== hostname()) return true;
+  if (identity.boot !== (await bootId())) return false;
   return (await startOf(identity.pid)) === identity.started;
 }
 
@@ -48,7 +40,8 @@ async function startOf(pid: number): Promise<string | undefined> {
 }
 
 async function startByPs(pid: number): Promise<string | undefined> {
-  const { stdout } = await runProgram('ps', ['-o', 'lstart=', '-p', String(pid)], { expect: 'any' });
+  // Processes with other languages or time zones must get the same text.
+  const { stdout } = await runProgram('ps', ['-o', 'lstart=', '-p', String(pid)], { expect: 'any', env: { LC_ALL: 'C', TZ: 'UTC0' } });
   return stdout.trim() === '' ? undefined : stdout.trim();
 }
 

@@ -55,7 +55,7 @@ describe('the cache', () => {
     expect(await readdir(join(root, 'entries'))).toEqual([]);
   });
 
-  it('passes over what is no entry of this architecture', async () => {
+  it('passes over what is no entry of a known architecture', async () => {
     const strays = ['.DS_Store', 'lost+found', 'notes', idOf('a').replace(hostArchitecture(), 'riscv64')];
     for (const name of strays) await mkdir(join(root, 'entries', name), { recursive: true });
     expect(await unusedEntries(root, new Set())).toEqual([]);

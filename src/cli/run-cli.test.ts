@@ -193,7 +193,7 @@ describe('help', () => {
     ['init', '  kubewright init [--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... '],
     ['artifacts', '  kubewright artifacts ensure [NAME...]\n'],
     ['artifacts', '  kubewright artifacts bundle --out DIR\n'],
-    ['artifacts ensure', '  kubewright artifacts ensure [--kubernetes VERSION] [--source go|upstream] [NAME...]\n'],
+    ['artifacts ensure', '  kubewright artifacts ensure [--kubernetes VERSION] [--source go|upstream] [--arch amd64|arm64]... [NAME...]\n'],
     ['artifacts ensure', 'ARGUMENTS\n  [NAME...]  an artifact'],
     ['artifacts bundle', '     --packages/--no-packages  include the Debian packages that nodes need [default = true]'],
     ['artifacts bundle', '  -o --out DIR                 folder for the bundle; complete files in it are kept [required]'],

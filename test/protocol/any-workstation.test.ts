@@ -26,6 +26,8 @@ import { simulatedVerbs } from '../docs/simulated-verbs.ts';
 
 /** Like the release that `init` chooses, it is newer than the catalogue. */
 const VERSION = '1.36.77';
+/** Each test fills a cache for two architectures, and writes every file to the disk. */
+const TIMEOUT_MS = 120_000;
 const release = releaseFrom('upstream', presumedRelease(VERSION)!);
 const worker = (number: number): string => `{ name: w-${number}, address: 10.0.0.2${number}, role: worker }`;
 
@@ -90,47 +92,55 @@ const succeeds = async (running: Promise<CliRun>): Promise<CliRun> => {
   return run;
 };
 
-it('a Mac builds an amd64 cluster without starting a program of the nodes, and an arm64 worker joins with its own programs and images', async () => {
-  const { folder, world, write, run, lock } = await onMac();
-  const started = startedPrograms();
-  await write(1);
-  await succeeds(run('plan'));
-  await succeeds(run('apply', '--yes'));
-  const first = await lock();
-  expect(first).toMatchObject({ architecture: 'amd64', source: 'upstream', kubeadm: release.tags });
-  expect(first).not.toHaveProperty('otherArchitectures');
-  expect(server.served.filter((path) => /arm64|darwin/.test(path))).toEqual([]);
+it(
+  'a Mac builds an amd64 cluster without starting a program of the nodes, and an arm64 worker joins with its own programs and images',
+  async () => {
+    const { folder, world, write, run, lock } = await onMac();
+    const started = startedPrograms();
+    await write(1);
+    await succeeds(run('plan'));
+    await succeeds(run('apply', '--yes'));
+    const first = await lock();
+    expect(first).toMatchObject({ architecture: 'amd64', source: 'upstream', kubeadm: release.tags });
+    expect(first).not.toHaveProperty('otherArchitectures');
+    expect(server.served.filter((path) => /arm64|darwin/.test(path))).toEqual([]);
 
-  await write(1, 2);
-  await succeeds(run('apply', '--yes'));
-  expect(world.deeds.map(({ what, node }) => `${what} ${node}`)).toEqual(['init cp-1', 'join w-1', 'join w-2']);
-  expect(await Promise.all(['cp-1', 'w-1', 'w-2'].map((node) => architecturesOn(world, node, folder)))).toEqual([only('amd64'), only('amd64'), only('arm64')]);
-  const { otherArchitectures: [forArm] = [], ...rest } = await lock();
-  expect(rest).toEqual(first);
-  expect(forArm?.architecture).toBe('arm64');
-  expect(forArm?.artifacts.map(({ name }) => name)).toEqual(first.artifacts.map(({ name }) => name).filter((name) => !['etcdctl', 'images-control-plane'].includes(name)));
+    await write(1, 2);
+    await succeeds(run('apply', '--yes'));
+    expect(world.deeds.map(({ what, node }) => `${what} ${node}`)).toEqual(['init cp-1', 'join w-1', 'join w-2']);
+    expect(await Promise.all(['cp-1', 'w-1', 'w-2'].map((node) => architecturesOn(world, node, folder)))).toEqual([only('amd64'), only('amd64'), only('arm64')]);
+    const { otherArchitectures: [forArm] = [], ...rest } = await lock();
+    expect(rest).toEqual(first);
+    expect(forArm?.architecture).toBe('arm64');
+    expect(forArm?.artifacts.map(({ name }) => name)).toEqual(first.artifacts.map(({ name }) => name).filter((name) => !['etcdctl', 'images-control-plane'].includes(name)));
 
-  expect(JSON.parse((await succeeds(run('plan', '-o', 'json'))).stdout)).toMatchObject({ steps: [] });
-  expect(world.violations).toEqual([]);
-  expect(started().filter((program) => program !== 'zstd')).toEqual(['ps', 'tar']);
-});
+    expect(JSON.parse((await succeeds(run('plan', '-o', 'json'))).stdout)).toMatchObject({ steps: [] });
+    expect(world.violations).toEqual([]);
+    expect(started().filter((program) => program !== 'zstd')).toEqual(['ps', 'tar']);
+  },
+  TIMEOUT_MS,
+);
 
-it('a bundle that lacks an architecture is rejected before any change, and serves both after --arch has added it', async () => {
-  const { folder, world, run, lock } = await onMac();
-  const bundle = ['artifacts', 'bundle', '-o', join(folder, 'bundle')];
-  const apply = ['apply', '--yes', '--source', `bundle:${join(folder, 'bundle')}`];
-  expect(await run(...bundle)).toMatchObject({ stderr: expect.stringContaining('--no-packages') as string });
-  expect((await succeeds(run(...bundle, '--no-packages'))).stdout).toContain('on amd64 from');
-  const rejected = await run(...apply);
-  expect({ exitCode: rejected.exitCode, uploads: world.uploads }).toEqual({ exitCode: 5, uploads: [] });
-  expect(`${rejected.stdout}${rejected.stderr}`).toContain('--arch');
+it(
+  'a bundle that lacks an architecture is rejected before any change, and serves both after --arch has added it',
+  async () => {
+    const { folder, world, run, lock } = await onMac();
+    const bundle = ['artifacts', 'bundle', '-o', join(folder, 'bundle')];
+    const apply = ['apply', '--yes', '--source', `bundle:${join(folder, 'bundle')}`];
+    expect(await run(...bundle)).toMatchObject({ stderr: expect.stringContaining('--no-packages') as string });
+    expect((await succeeds(run(...bundle, '--no-packages'))).stdout).toContain('on amd64 from');
+    const rejected = await run(...apply);
+    expect({ exitCode: rejected.exitCode, uploads: world.uploads }).toEqual({ exitCode: 5, uploads: [] });
+    expect(`${rejected.stdout}${rejected.stderr}`).toContain('--arch');
 
-  expect((await succeeds(run(...bundle, '--no-packages', '--arch', 'arm64'))).stdout).toContain('on amd64 and arm64 from');
-  server.served.length = 0;
-  await succeeds(run(...apply));
-  expect(server.served).toEqual([]);
-  expect(await Promise.all(['cp-1', 'w-2'].map((node) => architecturesOn(world, node, folder)))).toEqual([only('amd64'), only('arm64')]);
-  expect((await lock()).otherArchitectures).toMatchObject([{ architecture: 'arm64' }]);
-  // Each file leaves the workstation once. Nodes of one architecture pass it on.
-  expect(world.uploads).toEqual([...new Set(world.uploads)]);
-});
+    expect((await succeeds(run(...bundle, '--no-packages', '--arch', 'arm64'))).stdout).toContain('on amd64 and arm64 from');
+    server.served.length = 0;
+    await succeeds(run(...apply));
+    expect(server.served).toEqual([]);
+    expect(await Promise.all(['cp-1', 'w-2'].map((node) => architecturesOn(world, node, folder)))).toEqual([only('amd64'), only('arm64')]);
+    expect((await lock()).otherArchitectures).toMatchObject([{ architecture: 'arm64' }]);
+    // Each file leaves the workstation once. Nodes of one architecture pass it on.
+    expect(world.uploads).toEqual([...new Set(world.uploads)]);
+  },
+  TIMEOUT_MS,
+);

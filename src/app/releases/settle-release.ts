@@ -58,33 +58,36 @@ export async function settleRelease(
   }
   const presumed = must(version, presumedRelease(version));
   const chosen = await choose(presumed);
-  const findTags = nativeArchitecture() === undefined ? readTags : askTags;
-  const tags = await findTags(presumed, chosen.maker, context).catch(async (cause: unknown) => {
+  const onFailure = async (cause: unknown): Promise<never> => {
     if (!isFailure(cause)) throw cause;
     const offered = await publishedReleases(chosen.maker, { minors: [presumed.minor], signal, sites: upstream.sites }).catch((): readonly string[] => []);
     throw missingRelease(version, { minor: presumed.minor, maker: chosen.maker, offered, cause }) ?? cause;
-  });
+  };
+  const tags =
+    nativeArchitecture() === undefined
+      ? tagsInConstants(await obtainConstants(presumed, chosen.maker, context).catch(onFailure), version)
+      : await askKubeadm(await obtainKubeadm(presumed, chosen.maker, context).catch(onFailure), version, signal);
   await rememberTags(root, version, tags);
   return { release: releaseWith(version, tags), chosen };
 }
 
-/** Runs the kubeadm for the workstation's own processor, whatever the nodes have. */
-async function askTags(presumed: Release, maker: MakerName, { signal, onProgress, onArtifact, root, upstream }: ReleaseContext): Promise<KubeadmTags> {
+/** The path of the kubeadm for the workstation's own processor, whatever the nodes have. */
+async function obtainKubeadm(presumed: Release, maker: MakerName, { signal, onProgress, onArtifact, root, upstream }: ReleaseContext): Promise<string> {
   onProgress(`asking kubeadm ${presumed.kubernetes} for its versions of etcd, CoreDNS and pause. ${COST[maker]}`);
   const graph = makerGraph(maker, releaseFrom(maker, presumed), { root, ...upstream, architecture: nativeArchitecture() });
   const made = await ensureGraph(graph, ['kubeadm'], { signal, onProgress: onArtifact });
-  return askKubeadm(made.get('kubeadm')?.path ?? 'kubeadm', presumed.kubernetes, signal);
+  return made.get('kubeadm')?.path ?? 'kubeadm';
 }
 
 /** For workstations on which no published kubeadm runs. */
-async function readTags({ kubernetes }: Release, maker: MakerName, { signal, onProgress, root, upstream = {} }: ReleaseContext): Promise<KubeadmTags> {
+async function obtainConstants({ kubernetes }: Release, maker: MakerName, { signal, onProgress, root, upstream = {} }: ReleaseContext): Promise<string> {
   if (maker === 'go')
     throw new AppError('program-missing', `source go needs Linux on amd64 or arm64, and your workstation runs ${process.platform} on ${process.arch}`, {
       hint: 'use --source upstream, or make a bundle on Linux',
     });
   onProgress(`downloading the source code of Kubernetes ${kubernetes}, to read its versions of etcd, CoreDNS and pause`);
   const { sites = sitesHere(), trust = trustHere(sites, root) } = upstream;
-  return tagsInConstants(await kubeadmConstants(kubernetes, { sites, trust, asking: { signal, onRetry: onProgress }, onUnproven: () => undefined }), kubernetes);
+  return kubeadmConstants(kubernetes, { sites, trust, asking: { signal, onRetry: onProgress }, onUnproven: () => undefined });
 }
 
 const COST = { go: 'If the cache lacks it, it is built first, which takes some minutes', upstream: 'If the cache lacks it, it is downloaded first' } as const;
