@@ -61,3 +61,12 @@ it('logs in to an imitated system as the user of its cloud image', () => {
   const { spec } = parse(clusterFileOf(lab)) as { spec: { nodes: { ssh?: object }[] } };
   expect(spec.nodes.map(({ ssh }) => ssh)).toEqual([undefined, { user: 'ubuntu' }]);
 });
+
+it.each([
+  [{ isVm: true }, { swap: 'disable' }],
+  [{ system: 'rocky-9-like' }, { firewall: 'open' }],
+  [{ system: 'ubuntu-24.04-like' }, undefined],
+] as const)('lets kubewright prepare a machine with %j: %j', (kind, machines) => {
+  const { spec } = parse(clusterFileOf({ ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, ...kind }] })) as { spec: { machines?: object } };
+  expect(spec.machines).toEqual(machines);
+});

@@ -14,6 +14,7 @@ export async function labClusterFile(name: string): Promise<string> {
 /** The cluster file of a lab. It names the lab's own key and host keys, so it needs no other files. */
 export function clusterFileOf(lab: LabState): string {
   const { identityFile, knownHostsFile } = labPaths(lab.name);
+  const machines = preparationOf(lab);
   const document = {
     apiVersion: 'kubewright.dev/v1alpha1',
     kind: 'Cluster',
@@ -23,12 +24,20 @@ export function clusterFileOf(lab: LabState): string {
       endpoint: { mode: 'local' },
       network: { plugin: 'flannel', podCIDR: POD_CIDR, serviceCIDR: SERVICE_CIDR },
       ssh: { user: 'root', identityFile, knownHostsFile },
+      ...(Object.keys(machines).length > 0 && { machines }),
       addons: { metricsServer: { enabled: true } },
       nodes: lab.machines.map((machine) => nodeOf(lab, machine)),
     },
   };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
   return stringify(document, { compat: 'yaml-1.1', lineWidth: 0 });
+}
+
+/** Lets kubewright change the stock settings of lab machines that would stop `apply`. */
+function preparationOf(lab: LabState): object {
+  const hasSwap = lab.machines.some(({ isVm }) => isVm);
+  const hasFirewall = lab.machines.some((machine) => describeSystem(systemOf(lab, machine)).hasFirewall);
+  return { ...(hasSwap && { swap: 'disable' }), ...(hasFirewall && { firewall: 'open' }) };
 }
 
 function nodeOf(lab: LabState, machine: LabMachineState): object {
