@@ -29,16 +29,16 @@ demo: ## create and verify a cluster of three control planes and a worker on thi
 	$(RUN)scripts/setup.sh lab && $(TSX) scripts/demo.ts
 
 test-changed: ## check what differs from main, or from SINCE=COMMIT: types, lint, format and the nearest tests
-	$(RUN)scripts/setup.sh willing && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
+	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/test-changed.ts $(SINCE_FLAG)
 
 test-fast: ## run lint, types, layers, dead code, and tests without lab machines
 	$(RUN)scripts/setup.sh willing tests && $(TSX) scripts/run-checks.ts fast
 
 test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
-	$(RUN)scripts/setup.sh willing && $(TSX) scripts/run-checks.ts test
+	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
 
 test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
-	$(RUN)scripts/setup.sh && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
+	$(RUN)scripts/setup.sh lab build tests && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 
 soak: ## run long tests and measurements, for hours; continues where the last run stopped
 	$(RUN)scripts/setup.sh && $(TSX) scripts/soak.ts $(SINCE_FLAG)

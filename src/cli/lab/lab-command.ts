@@ -32,7 +32,7 @@ const up = buildCommand<LabUpFlags, []>({
       controlPlanes: { kind: 'parsed', parse: parseCount, default: '3', placeholder: 'N', brief: 'number of control planes' },
       workers: { kind: 'parsed', parse: parseCount, default: '1', placeholder: 'N', brief: 'number of workers' },
       subnet: { kind: 'parsed', parse: String, optional: true, placeholder: 'CIDR', brief: 'IPv4 /24 range; by default an unused one' },
-      os: { kind: 'enum', values: SYSTEMS, optional: true, brief: 'system of new machines; by default that of the lab, or debian-12' },
+      os: { kind: 'enum', values: SYSTEMS, optional: true, placeholder: 'SYSTEM', brief: 'system of new machines; by default that of the lab, or debian-12' },
       vm: { kind: 'boolean', optional: true, withNegated: false, brief: 'new machines are virtual machines with their own kernel, not containers' },
       ...commonFlags,
     },
@@ -40,7 +40,7 @@ const up = buildCommand<LabUpFlags, []>({
   },
   docs: describeCommand({
     brief: 'create a lab or add machines, and start them',
-    text: 'Creates a lab, or adds missing machines, and starts all of them. It ends when each answers on SSH.',
+    text: `Creates a lab, or adds missing machines, and starts all of them. It ends when each answers on SSH.\nSystems: ${SYSTEMS.join(', ')}.`,
     examples: [
       'kubewright lab up',
       'kubewright lab up --name two --control-planes 1 --workers 2',
