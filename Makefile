@@ -38,7 +38,7 @@ test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, 
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
 
 test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
-	$(RUN)scripts/setup.sh lab build tests && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
+	$(RUN)scripts/setup.sh lab tests && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 
 soak: ## run long tests and measurements, for hours; continues where the last run stopped
 	$(RUN)scripts/setup.sh && $(TSX) scripts/soak.ts $(SINCE_FLAG)
