@@ -62,6 +62,13 @@ describe('status', () => {
     expect(renderStatus(statusWith({ ...withCluster({ nodes }).snapshot, hosts }), paintFor(false))).toContain(words);
   });
 
+  it('calls a machine slow that is connected and has not answered', () => {
+    const { snapshot } = healthyInput;
+    const status = statusWith({ ...snapshot, hosts: { ...snapshot.hosts, [toHostId('w-1')]: { state: 'unknown', code: 'slow', why: 'no answer within 8 s' } } });
+    expect(nodeOf(status, 'w-1')).toMatchObject({ ready: true, reached: false, slow: true });
+    expect(renderStatus(status, paintFor(false))).toContain('Ready, machine slow');
+  });
+
   it('says how to continue a killed run while its lock still exists, but not while the run is alive', () => {
     const shown = (owner: string): string => {
       const lock = { token: 1, runId: 'r', owner, since: '2026-05-31T23:59:00.000Z', expires: '2026-06-01T00:00:20.000Z', isHeld: true };

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { RunEvent } from '../../engine/events.ts';
+import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { bareHost } from '../../facts/bare-host.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -77,6 +78,16 @@ it('carries a plan out and records it', async () => {
   expect(ran).toEqual(['cp-1/prepare']);
   expect(readJournal(outcome.journal ?? '').events[0]).toMatchObject({ type: 'run.started', command: 'apply' });
   expect(readJournal(outcome.journal ?? '').events.map(({ type }: RunEvent) => type)).toEqual(['run.started', 'step.started', 'step.finished', 'run.finished']);
+});
+
+it('gives a gate as many times longer as the user asks for', async () => {
+  vi.stubEnv('KUBEWRIGHT_TIMEOUT_FACTOR', '3');
+  const [machine, clock] = [new LockableHost('cp-1').heldBy({ token: 4 }, false), new VirtualClock()];
+  const gates = [{ gate: 'api-served-without', node: 'cp-1', others: [], deadlineMs: 10_000 }] as const;
+  const planned = { ...planFor(machine), plan: { ...plan, steps: plan.steps.map((step) => ({ ...step, gates })) } };
+  const context = { fleet: new Map([[HOST_ID, machine.host()]]), signal: new AbortController().signal, emit: () => undefined, onWarning: () => undefined, clock };
+  const { failed } = await clock.drive(applyCluster(planned, context));
+  expect(failed).toMatchObject([{ error: { code: 'gate-closed', message: expect.stringContaining('(waited 30 s)') as string } }]);
 });
 
 it('of two plans made at the same time the second is refused and changes nothing', async () => {
