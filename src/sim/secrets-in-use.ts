@@ -1,6 +1,6 @@
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { EncryptionKey } from '../model/encryption-config.ts';
-import { ENCRYPTION_FLAG, encryptionKeysIn } from '../model/encryption-config.ts';
+import { ENCRYPTION_FLAG, encryptionKeysIn, PLAIN_TEXT } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { keepRecent } from '../util/keep-recent.ts';
 import type { SimMachine } from './sim-machine.ts';

@@ -52,13 +52,13 @@ const DANGERS: Readonly<Record<Disruption, Danger>> = {
 };
 
 /** Decides what a step takes down, and what must hold before. Throws if a step would restart etcd or an API server outside its turn. */
-export function guardOf({ id, turn, disrupts = [] }: Draft, pending: readonly Planned<Action>[]): Guard {
+export function guardOf({ id, turn, disrupts = [], ...draft }: Draft, pending: readonly Planned<Action>[]): Guard {
   const all = new Set([...disrupts, ...pending.flatMap(({ action }) => kindOf(action).disrupts())]);
   // Workers and machines that are not nodes yet have a runtime too.
   if (turn === undefined) all.delete('runtime');
   const dangers = [...all].map((disruption) => DANGERS[disruption]);
   const takesDown = [...new Set(dangers.flatMap((danger) => danger.takesDown))];
-  const [needsQuorum, needsOtherServer] = [dangers.some((danger) => danger.needsQuorum), dangers.some((danger) => danger.needsOtherServer)];
+  const [needsQuorum, needsOtherServer] = [[draft, ...dangers].some((danger) => danger.needsQuorum), dangers.some((danger) => danger.needsOtherServer)];
   if (turn === undefined && needsOtherServer) throw new Error(`${id} takes down ${takesDown.join(' and ')}, so it must be drafted in its turn`);
   // A single control plane has no others that could serve in the meantime.
   if (turn === undefined || turn.others.length === 0) return { takesDown, gates: [], first: [] };

@@ -60,6 +60,8 @@ export interface Draft {
   readonly gates?: readonly Gate[];
   /** Disruptions that its actions do not show. */
   readonly disrupts?: readonly Disruption[];
+  /** The step waits until etcd could spare the member of its control plane, although that keeps running. */
+  readonly needsQuorum?: true;
   readonly turn?: TurnOnControlPlane;
   /** Goals and means, in order. A later action may rely on those before it. */
   readonly actions: readonly Planned<Action>[];

@@ -133,6 +133,8 @@ function planRound(planning: KeyPlanning, round: SaKeyGoal, before: readonly Ste
       id: `${context.node.name}/${id}`,
       title,
       on: { hostId: hostIdOfNode(context) },
+      // A round cannot end without every control plane, so it stops early if too many are away.
+      needsQuorum: true,
       actions: [
         means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }),
         servingProof(context),
