@@ -38,7 +38,7 @@ async function check(worker: { readonly swap?: number; readonly user?: number } 
   const scripts: string[] = [];
   const hosts = demoCluster.nodes.map((node, index) => {
     const host = readingHost(node.name, (script) => {
-      if (script.includes('perl')) return scripts.push('network') > 0 ? 'missing|perl\n' : '';
+      if (script.includes('missing|perl')) return scripts.push('network') > 0 ? 'missing|perl\n' : '';
       const isWorker = node.name === 'w-1';
       if (isWorker && worker instanceof AppError) throw worker;
       return answerOf(index + 1, node.address.openFor(node.name), isWorker && !(worker instanceof AppError) ? worker : {});
