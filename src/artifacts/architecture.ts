@@ -2,8 +2,6 @@ import type { Architecture } from '../catalogue/architectures.ts';
 import { architectureNamed } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 
-export type { Architecture };
-
 /** The system and the processor that a program is for, with Go's names. */
 export interface Platform {
   readonly os: 'linux' | 'darwin';

@@ -1,7 +1,8 @@
 import type { Release } from '../catalogue/release.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { Architecture, Platform } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
+import type { Platform } from './architecture.ts';
 import { usualArchitecture } from './architecture.ts';
 import type { ArtifactName } from './artifact.ts';
 import { artifactVersion } from './artifact.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Release } from '../catalogue/release.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
 import type { Artifact, ArtifactName, BinaryName, ImageArchiveName, ImageRecord } from './artifact.ts';
 import { isBinaryName } from './artifact.ts';
 import { buildGo } from './go-build.ts';

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
 import type { BinaryName } from './artifact.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
 import { cgoVariables } from './cross-build.ts';
 import type { GoModule, ModuleVersion } from './go-module.ts';
 

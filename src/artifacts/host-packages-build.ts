@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { hostPackages, hostPackagesOf } from '../catalogue/host-packages.ts';
 import { runProgram } from '../process/run-program.ts';
 import { compareStrings } from '../util/canonical-json.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
 import { fileSha256 } from './content-digest.ts';
 import type { TarEntry } from './tar.ts';
 import { bytesContent, fileContent, tarContent } from './tar.ts';

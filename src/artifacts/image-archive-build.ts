@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Release } from '../catalogue/release.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
 import type { Artifact, ArtifactName, ImageRecord } from './artifact.ts';
 import type { ImageDefinition } from './image-definition.ts';
 import type { ImageBlob, Image } from './oci-image.ts';

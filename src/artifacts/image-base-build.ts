@@ -1,5 +1,5 @@
 import { runProgram } from '../process/run-program.ts';
-import type { Architecture } from './architecture.ts';
+import type { Architecture } from '../catalogue/architectures.ts';
 import { imageBaseSuite } from './artifact.ts';
 import { unpackingFor } from './cross-build.ts';
 

@@ -1,7 +1,8 @@
 import type { PublishedName } from '../../catalogue/published-digests.ts';
 import { publishedDigest } from '../../catalogue/published-digests.ts';
 import type { Component, Release } from '../../catalogue/release.ts';
-import type { Architecture, Platform } from '../architecture.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
+import type { Platform } from '../architecture.ts';
 import type { BinaryName } from '../artifact.ts';
 import { etcdPrograms } from '../artifact.ts';
 import type { Signer } from './signature.ts';

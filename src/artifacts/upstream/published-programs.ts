@@ -1,5 +1,5 @@
 import type { Release } from '../../catalogue/release.ts';
-import type { Architecture } from '../architecture.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import { urlWithoutScheme } from './fetch-file.ts';
 import type { PublishedFile } from './published-file.ts';
 import { publishedFiles } from './published-file.ts';

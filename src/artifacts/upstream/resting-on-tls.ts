@@ -1,5 +1,5 @@
 import type { Release } from '../../catalogue/release.ts';
-import type { Architecture } from '../architecture.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
 import { urlWithoutScheme } from './fetch-file.ts';
 import { imageSigner } from './image-signature.ts';

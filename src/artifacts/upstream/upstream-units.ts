@@ -6,7 +6,7 @@ import { runProgram } from '../../process/run-program.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Architecture } from '../architecture.ts';
+import type { Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactName, ImageArchiveName, ImageRecord } from '../artifact.ts';
 import { isBinaryName } from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
