@@ -76,7 +76,7 @@ it.each(swept.turns)('the next run finishes it though $name right after a record
 
 it('the next run finishes it though the power goes within a script', async () => expect(await swept.afterCuts()).toEqual([]));
 
-it('it is finished though the file no longer asks for it, and no rotation starts before', async () => {
+it('apply finishes it though the file no longer asks for it, and no rotation starts before', async () => {
   const world = await killedAfter('cp-1/new-key-first');
   await expect(rotateOn(world, loaded)).rejects.toMatchObject({ code: 'refused', hint: 'run kubewright apply first' });
   expect(await finish(world, cluster)).toEqual([]);
