@@ -104,14 +104,15 @@ function nodes({ rounds }: z.infer<typeof nodeFigures>): Measurement {
       row('add a control plane', column(rounds, 'addControlPlaneSeconds')),
       row('remove a control plane', column(rounds, 'removeControlPlaneSeconds')),
     ],
-    method: 'A cluster with three control planes and default settings. A removal includes the drain, and the wait until the moved pods are ready.',
+    method:
+      'A cluster with three control planes. The API servers have the flags of the default `quick-api-server-shutdown`. A removal includes the drain, and the wait until the moved pods are ready.',
   };
 }
 
 function upgrade({ from, to, rounds }: z.infer<typeof upgradeFigures>): Measurement {
   return {
     rows: [row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')), row('the same with a plain script', column(rounds, 'scriptSeconds'))],
-    method: 'Three control planes and two workers, with default settings. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
+    method: 'Three control planes and two workers, with the same flags. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
   };
 }
 
