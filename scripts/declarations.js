@@ -12,8 +12,9 @@ const PUBLIC = ['src/library/api.ts', 'src/errors/app-error.ts'];
  * @param {string} outDir
  */
 export function writeDeclarations(root, outDir) {
-  const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (path) => ts.sys.readFile(path));
-  const { tsBuildInfoFile: _cache, ...common } = ts.parseJsonConfigFileContent({ ...config, include: PUBLIC }, ts.sys, root).options;
+  /** @type {{ config?: object }} */
+  const read = ts.readConfigFile(join(root, 'tsconfig.json'), (path) => ts.sys.readFile(path));
+  const { tsBuildInfoFile: _cache, ...common } = ts.parseJsonConfigFileContent({ ...read.config, include: PUBLIC }, ts.sys, root).options;
   const options = { ...common, noEmit: false, incremental: false, declaration: true, emitDeclarationOnly: true, rootDir: join(root, 'src'), outDir };
   const files = PUBLIC.map((path) => join(root, path));
   const { diagnostics } = ts.createProgram(files, options).emit();

@@ -146,7 +146,7 @@ it('would stop control planes together if one did not wait for the other', async
   const world = running();
   const hasty = (plan: DeployPlan): DeployPlan => ({
     ...plan,
-    steps: plan.steps.map((step) => (step.id.endsWith('/upgrade') ? { ...step, gates: [], needs: [{ step: 'cp-3/images', when: 'succeeded' }] } : step)),
+    steps: plan.steps.map((step) => (step.id.endsWith('/upgrade') ? { ...step, gates: [], takesDown: [], needs: [{ step: 'cp-3/images', when: 'succeeded' }] } : step)),
   });
   await applyOn(world, loaded, { change: hasty });
   expect(world.violations.join('\n')).toContain('does not serve');

@@ -36,7 +36,7 @@ describe('pages name only what there is', () => {
 
   it('runs nothing but programs that pages say are needed', () => {
     const programs = unique(pages().flatMap(runnableLines).map(programOf));
-    expect(programs).toEqual(['kubectl', 'kubewright', 'make']);
+    expect(programs).toEqual(['apt-get', 'kubectl', 'kubewright', 'make', 'npm']);
   });
 });
 
@@ -45,7 +45,7 @@ it.each(['plan --no-such-flag', 'lab up --control-plane 3', 'no-such-command', '
 });
 
 function programOf({ line }: NamedCommand): string {
-  return line.split(' ', 1)[0] ?? '';
+  return line.split(' ').find((word) => !/^[A-Z_]+=/.test(word)) ?? '';
 }
 
 function unique(values: readonly string[]): readonly string[] {

@@ -86,7 +86,7 @@ describe('what fails while a deployment is at work', () => {
       const failures = await applyAndBreak(['-f', clusterFile, '--source', 'upstream'], async () => relay.close(), env);
       expect(messageOf(failures, 'registry-silent')).toContain(`registry mirror ${gateway}:${relay.port} does not answer`);
     } finally {
-      mirror.close();
+      await mirror.close();
       relay.close();
       // The next test uses another source.
       rmSync(join(directory, 'cluster.lock'), { force: true });

@@ -39,4 +39,6 @@ function more({ clusterFile, machine }: StockCluster): void {
   });
 }
 
-describe('all imitated systems in one cluster', () => testStockSystems(LAB, { isGrown: true, more }));
+describe('all imitated systems in one cluster', () => {
+  testStockSystems(LAB, { isGrown: true, more });
+});

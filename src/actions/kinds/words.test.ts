@@ -34,6 +34,7 @@ it('says each action in words', () => {
     disarm the alarm NOSPACE of etcd, so that it accepts changes again
     remove old revisions from etcd
     defragment the etcd database of cp-2
+    hand over the leadership of etcd, if cp-2 has it
     restore the snapshot of etcd on cp-1, without the nodes and pods of before
     write /etc/hosts
     write /etc/kubewright/ca.crt
@@ -145,6 +146,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     etcd-alarm-absent | etcdctl alarm disarm
     etcd-compacted | etcdctl compact REVISION
     etcd-defragmented | etcdctl defrag
+    etcd-handed-over | etcdctl move-leader ID
     etcd-restored | etcdutl snapshot restore SNAPSHOT --bump-revision 1000000000 --mark-compacted
     etcdctl del --prefix /registry/minions/
     etcdctl del --prefix /registry/csinodes/

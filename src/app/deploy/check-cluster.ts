@@ -2,6 +2,7 @@ import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { errorCodes, exitCodes } from '../../errors/codes.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
@@ -48,15 +49,7 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // A bundle can be checked now. Other sources would have to build or download first.
   if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
-  const firewalls = loaded.cluster.wide.machines?.firewall === undefined ? [] : [{ probe: 'machine' } as const];
-  const snapshot = await observeSettled(
-    [...preflightProbes, ...firewalls, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)],
-    {
-      ...context,
-      purpose: PREVIEW,
-      controlPlanes: controlPlaneIds(loaded.cluster.nodes),
-    },
-  );
+  const snapshot = await observeSettled(checkProbes(loaded), { ...context, purpose: PREVIEW, controlPlanes: controlPlaneIds(loaded.cluster.nodes) });
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
@@ -66,6 +59,11 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.
   const isWhole = Object.values(snapshot.hosts).every(({ state }) => state === 'known');
   return { report, exitCode: isWhole ? exitCodes.ok : exitCodes.unreachable, next: undefined };
+}
+
+function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {
+  const firewalls = cluster.wide.machines?.firewall === undefined ? [] : [{ probe: 'machine' } as const];
+  return [...preflightProbes, ...firewalls, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)];
 }
 
 async function chosenSource({ path, cluster }: LoadedCluster, context: CheckContext): Promise<ArtifactSource> {

@@ -75,7 +75,7 @@ export async function readClusterFile(
   const result = loadCluster(after, path, { minors, home: homedir(), ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   const { cluster, warnings } = result;
-  for (const source of secretSources(cluster)) if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
+  withholdSecretVariables(cluster);
   const minor = minorOf(cluster.wide.kubernetesVersion);
   if (minor === undefined) throw new AppError('internal', `version ${cluster.wide.kubernetesVersion} passed the checks, but is not in the catalogue`);
   return {
@@ -87,6 +87,10 @@ export async function readClusterFile(
     warnings: warnings.flatMap(formatProblem),
     ...(after !== before && { edited: { before, after }, ...uneditedOf(path, before) }),
   };
+}
+
+function withholdSecretVariables(cluster: LoadedCluster['cluster']): void {
+  for (const source of secretSources(cluster)) if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
 }
 
 function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'> {
