@@ -55,8 +55,8 @@ async function raise({ name, subnet, controlPlanes, workers }: StockLab): Promis
 }
 
 async function stateOf(machine: Machine) {
-  const [contents, rules, packages] = await Promise.all([machineContents(machine), read(machine, RULES), readLines(machine, PACKAGES)]);
-  return { contents, rules, packages };
+  // One after another, because the contents take all ten sessions that sshd allows.
+  return { contents: await machineContents(machine), rules: await read(machine, RULES), packages: await readLines(machine, PACKAGES) };
 }
 
 /** Changes since then, without those of packages that came later. */
