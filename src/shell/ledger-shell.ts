@@ -22,6 +22,10 @@ export const AUTHORITY_FILE = '/etc/kubernetes/pki/ca.crt';
 /** Directories that pods create if a machine lacks them. Other software writes there too. */
 const CLUSTER_DIRECTORIES = ['/lib/modules'];
 
+/** The kernel sets the second to the opposite of the first whenever that changes. Hardened machines have both at 0. */
+export const IP_FORWARD = '/proc/sys/net/ipv4/ip_forward';
+export const ACCEPT_REDIRECTS = '/proc/sys/net/ipv4/conf/all/accept_redirects';
+
 /** Kernel settings that the kubelet, kube-proxy and network plugins change by themselves. */
 const CLUSTER_SYSCTLS = [
   ...['kernel/keys/root_maxbytes', 'kernel/keys/root_maxkeys', 'kernel/panic', 'kernel/panic_on_oops', 'vm/overcommit_memory', 'vm/panic_on_oom'],
@@ -155,7 +159,7 @@ kw_ground() {
     {
       for tree in ${command(...CLUSTER_TREES)}; do kw_tree_line "$tree"; done
       for directory in ${command(...CLUSTER_DIRECTORIES)}; do [ -d "$directory" ] || kw_line "$directory" directory '' false '' ''; done
-      for setting in ${command(...CLUSTER_SYSCTLS)}; do [ ! -r "$setting" ] || kw_line "$setting" sysctl '' true '' "$(cat "$setting")"; done
+      for setting in ${command(...CLUSTER_SYSCTLS, ACCEPT_REDIRECTS)}; do [ ! -r "$setting" ] || kw_line "$setting" sysctl '' true '' "$(cat "$setting")"; done
       kw_line '${LEDGER_LINKS}' links '' true '' "$(ls /sys/class/net | tr '\\n' ' ')"
       kw_line '${LEDGER_CHAINS}' chains '' true '' "$(kw_chains)"
       kw_line '${LEDGER_TABLES}' tables '' true '' "$(kw_tables)"

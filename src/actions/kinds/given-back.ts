@@ -9,6 +9,7 @@ import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned, isSame } from './as-planned.ts';
 import { machineState } from '../../shell/machine-shell.ts';
+import { ACCEPT_REDIRECTS } from '../../shell/ledger-shell.ts';
 
 /**
  * Restores paths of the ledger to their state before the first change. New files are removed, and old ones get their bytes, mode and owner back. If a file
@@ -86,9 +87,9 @@ function unitBack({ path, was }: LedgerItem): readonly string[] {
 
 const ORDER: readonly LedgerForm[] = ['unit', 'file', 'tree', 'directory', 'setting', 'state'];
 
-/** Units are disabled while their files still exist. Directories are removed once they are empty, innermost first. */
+/** Units are disabled while their files still exist. Directories are removed once they are empty, innermost first. A setting that another one changes comes after it. */
 export function inOrder(items: readonly LedgerItem[]): readonly LedgerItem[] {
-  const place = (item: LedgerItem): number => ORDER.indexOf(formOf(item));
+  const place = (item: LedgerItem): number => ORDER.indexOf(formOf(item)) + (item.path === ACCEPT_REDIRECTS ? 0.5 : 0);
   return [...items].sort((a, b) => place(a) - place(b) || (a.what === 'directory' ? compareStrings(b.path, a.path) : compareStrings(a.path, b.path)));
 }
 

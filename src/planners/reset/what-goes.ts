@@ -2,6 +2,7 @@ import { formOf, holdsContainers, isAsBefore, isChangedByOthers, wasFilled } fro
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { KEPT_DIR } from '../../shell/remote-paths.ts';
 import { HOSTS_FILE } from '../files/system.ts';
+import { ACCEPT_REDIRECTS, IP_FORWARD } from '../../shell/ledger-shell.ts';
 
 /** The changes that are undone on a machine, and those that stay, as text. Every reset reports what stays. */
 export interface WhatGoes {
@@ -30,11 +31,15 @@ const isNew = (item: LedgerItem): boolean => formOf(item) === 'setting' && !item
  */
 const isStartedAgain = (item: LedgerItem): boolean => formOf(item) === 'unit' && item.was.endsWith(' active');
 
+/** The reset itself changes this setting. */
+const isChangedByReset = ({ path }: LedgerItem, items: readonly LedgerItem[]): boolean =>
+  path === ACCEPT_REDIRECTS && items.some((other) => other.path === IP_FORWARD && !isAsBefore(other));
+
 /** Decides about everything in the ledger that has changed. If a directory is removed as a whole, its content goes with it. Pure. */
 export function decideWhatGoes(ledger: LedgerFacts): WhatGoes {
   const going = ledger.items.filter((item) => item.what === 'tree' && !wasFilled(item)).map(({ path }) => `${path}/`);
   const items = ledger.items.filter((item) => item.what === 'tree' || !going.some((tree) => item.path.startsWith(tree)));
-  const differs = items.filter((item) => (!isAsBefore(item) || isStartedAgain(item)) && formOf(item) !== 'names');
+  const differs = items.filter((item) => (!isAsBefore(item) || isStartedAgain(item) || isChangedByReset(item, items)) && formOf(item) !== 'names');
   const keeps = [...new Set(differs.filter((item) => isChangedByOthers(item) && !isEdited(item) && item.backup !== '').map(({ backup }) => backup))].sort();
   const isLeft = (item: LedgerItem): boolean => formOf(item) === 'kept' || isNew(item) || isEdited(item) || isLost(item) || isChangedByOthers(item) || wasFilled(item);
   const undone = differs.filter((item) => !isLeft(item));
