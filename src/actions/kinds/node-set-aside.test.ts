@@ -35,7 +35,7 @@ const kept = (path: string): string => readFileSync(root.at('state/kept/before-r
 it('keeps the data and the keys, and leaves nothing from which the old cluster could start', () => {
   expect(run()).toMatchObject({ status: 0 });
   expect(['kubernetes/manifests/etcd.yaml', 'kubernetes/pki/ca.key', 'encryption.json', 'member/snap/db'].map(kept)).toEqual(FILES.map((path) => `old ${path}`));
-  expect([FILES[0]!, MEMBER].filter((path) => existsSync(root.at(path)))).toEqual([]);
+  expect([FILES[0]!, FILES[2]!, MEMBER].filter((path) => existsSync(root.at(path)))).toEqual([]);
   expect(root.read('state/restore-begun')).toBe(SET_ASIDE);
   expect(root.calls()).toEqual(['systemctl stop kubelet']);
 });

@@ -54,6 +54,8 @@ export const nodeSetAsideKind: MeansKind<NodeSetAsideAction> = {
       `[ -e "$kept/encryption.json" ] || [ ! -e ${ENCRYPTION_CONFIG} ] || cp -a ${ENCRYPTION_CONFIG} "$kept/encryption.json"`,
       // After a power failure, the kubelet would start an empty etcd from its manifest.
       `trap - EXIT; ${command('rm', '-f', ...MANIFESTS)}; sync`,
+      // The backup may be older than the keys. Secrets in plain text could not be read with them.
+      `sync; ${command('rm', '-f', ENCRYPTION_CONFIG)}`,
       `[ ! -d ${ETCD_DATA}/member ] || mv ${ETCD_DATA}/member "$kept/"`,
       'sync',
       ...(role === 'control-plane' ? MARK : []),

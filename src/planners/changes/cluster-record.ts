@@ -2,7 +2,8 @@ import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 import type { Features } from '../../model/features.ts';
-import { featuresOfRecord, featuresOfVersion } from '../../model/features.ts';
+import { featuresOfRecord, featuresOfVersion, withAsked } from '../../model/features.ts';
+import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { featuresOfFlags } from '../documents/default-flags.ts';
@@ -81,7 +82,13 @@ export function defaultsOfCluster(board: DraftBoard): Features {
   const ofFlags = featuresOfFlags(heldFlags(heldConfiguration(board) ?? {}));
   const recorded = applied === undefined ? ofFlags : featuresOfRecord(applied);
   // Encrypted Secrets cannot be read without the key, even if the record is older.
-  return ofFlags.has('encrypted-secrets') && !recorded.has('encrypted-secrets') ? new Set([...recorded, ...featuresOfVersion(3)]) : recorded;
+  if (recorded.has('encrypted-secrets') || !usesOwnKeyFile(board)) return recorded;
+  return withAsked(recorded, ofFlags.has('encrypted-secrets') ? [...featuresOfVersion(3)] : ['encrypted-secrets']);
+}
+
+/** A user may name another file, with keys that kubewright does not manage. */
+function usesOwnKeyFile(board: DraftBoard): boolean {
+  return heldFlags(heldConfiguration(board) ?? {}).apiServer.some(({ name, value }) => name === ENCRYPTION_FLAG && value === ENCRYPTION_CONFIG);
 }
 
 /** Whether kubeadm gives API servers a file with keys for Secrets. */

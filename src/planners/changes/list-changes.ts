@@ -1,6 +1,6 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
-import { withAsked } from '../../model/features.ts';
+import { recordOf, withAsked } from '../../model/features.ts';
 import { mainWorkloadOf } from '../../parts/part.ts';
 import type { Part } from '../../parts/part.ts';
 import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
@@ -92,7 +92,8 @@ function fieldChanges(under: string, settings: SharedSettings, applied: Readonly
 function defaultsChange({ defaults }: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const found = defaultsOfCluster(board);
   const wanted = withAsked(found, defaults);
-  return wanted.size > found.size ? [setting('spec.defaults', [...wanted], [...found])] : [];
+  if (wanted.size === found.size) return [];
+  return [typeof defaults === 'number' ? setting('spec.defaults', defaults, recordOf(found).defaults ?? 1) : setting('spec.defaults', [...wanted], [...found])];
 }
 
 const workloadKey = (workload: string) => clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String);
