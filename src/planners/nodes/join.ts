@@ -1,5 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
+import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { nodeImagesOf } from '../../parts/lists-of.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
@@ -87,11 +88,20 @@ function secretActions({ defaults }: Planning): readonly Planned<Action>[] {
   return sharedSecrets(defaults).map(({ path, slot }) => means({ kind: 'place-secret', path, slot }));
 }
 
-/**
- * Drafts the removal of what an interrupted join left in the cluster: its member, through another one, and then its Node object. This comes before all restarts, because a member
- * that is down keeps their gates closed.
- */
-export function planForgottenJoin(planning: Planning, context: NodeContext): SomeStep {
+const votesKey = (node: string) =>
+  clusterKey(
+    `the member of ${node} is a healthy voter`,
+    ({ etcdMembers }) => etcdMembers.state === 'known' && etcdMembers.value.some(({ name, isHealthy, isLearner }) => name === node && isHealthy && !isLearner),
+    String,
+  );
+
+/** Whether an interrupted join has left a member that helps the quorum. It then stays until others have restarted. Any other would keep their gates closed. */
+export function hasVotingRemains(planning: Planning, context: NodeContext): boolean {
+  return joinStateOf(planning, context) === 'partial' && planning.board.read(undefined, votesKey(context.node.name)) === true;
+}
+
+/** Drafts the removal of what an interrupted join left in the cluster: its member, through another one, and then its Node object. */
+export function planForgottenJoin(planning: Planning, context: NodeContext, needs: readonly DraftNeed[] = []): SomeStep {
   const { name, address } = context.node;
   if (joinStateOf(planning, context) !== 'partial') return undefined;
   const peerURL = peerURLOf(address.openFor(name));
@@ -99,6 +109,7 @@ export function planForgottenJoin(planning: Planning, context: NodeContext): Som
     id: `${name}/forget-join`,
     title: 'remove an interrupted join from the cluster',
     on: { anyOf: controlPlanesBut(name) },
+    needs,
     gates: [{ gate: 'etcd-removable', node: name, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
     // This does not depend on the role in the file: the data of a member that is still listed must not be wiped.
     actions: [goal({ kind: 'member-absent', node: name, peerURL }), goal({ kind: 'node-absent', node: name })],

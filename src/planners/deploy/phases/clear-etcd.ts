@@ -1,6 +1,6 @@
 import { byNode } from '../../board/step-handle.ts';
 import { isDown } from '../../changes/departures.ts';
-import { planForgottenJoin } from '../../nodes/join.ts';
+import { planForgottenJoin, hasVotingRemains } from '../../nodes/join.ts';
 import { planDeparted } from '../../removal/plan-departed.ts';
 import { planDownMembers } from '../../removal/remove-node.ts';
 import { offerSavedEtcd } from '../../removal/save-before-removal.ts';
@@ -16,7 +16,7 @@ export function clearEtcd({ planning, cluster, contexts, staying, isRunning, lea
   const down = leaving.all.filter(isDown);
   const saved = down.length > 0 ? offerSavedEtcd(planning, contexts.filter(isControlPlane), { removals: leaving.all, notes }) : undefined;
   const downMembers = planDownMembers(board, down, { notes, saved });
-  const forgottenJoins = byNode(isRunning ? staying : [], (context) => planForgottenJoin(planning, context));
+  const forgottenJoins = byNode(isRunning ? staying.filter((context) => !hasVotingRemains(planning, context)) : [], (context) => planForgottenJoin(planning, context));
   const departed = isRunning ? planDeparted(board, leaving.all, cluster.nodes) : undefined;
   return { unstarted, forgottenJoins, removalBasis: { notes, saved, departed, downMembers } };
 }

@@ -5,7 +5,7 @@ import { Turns } from '../../board/turns.ts';
 import { planProxy } from '../../nodes/plan-proxy.ts';
 import { planToken, planSharedKeys } from '../../nodes/init.ts';
 import type { Join } from '../../nodes/join.ts';
-import { planJoin, refuseJoin, identityProof } from '../../nodes/join.ts';
+import { planJoin, refuseJoin, identityProof, hasVotingRemains, planForgottenJoin } from '../../nodes/join.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
 import { isControlPlane } from '../planning.ts';
 import type { Planning } from '../planning.ts';
@@ -29,11 +29,17 @@ export function join({ planning, creator, leaving }: Deployment, reached: Before
   const proofs = withSteps(reached.proofs, memberProofs);
   const shared = [...after(...upgraded), ...api, ...after(...settings.shared)];
   const etcd = after(...moves.bothAddresses, ...reached.unstarted.map(({ step }) => step), ...settings.restarts, ...proofs.values());
+  // Members of interrupted joins that were left for the quorum leave now, before the first join.
+  const voting = joining.filter((context) => hasVotingRemains(planning, context));
+  const forgotten = withSteps(
+    reached.forgottenJoins,
+    byNode(voting, (context) => planForgottenJoin(planning, context, [...api, ...after(...settings.restarts)])),
+  );
   const turns = new Turns(planning.board, { needs: [...shared, ...etcd] });
   const plan = (context: NodeContext, own: Turns, secrets: readonly SomeStep[]): Join => {
     const { name } = context.node;
     const needs = after(proxies.get(name), ...secrets);
-    return planJoin(planning, context, own, { prepared: prepared.get(name), forgotten: reached.forgottenJoins.get(name), needs, areMoving: moves.areMoving });
+    return planJoin(planning, context, own, { prepared: prepared.get(name), forgotten: forgotten.get(name), needs, areMoving: moves.areMoving });
   };
   const workers = joining.filter((context) => !isControlPlane(context));
   const joins = [
