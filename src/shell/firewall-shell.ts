@@ -1,5 +1,5 @@
-/** Succeeds if ufw filters packets. Its unit is "active (exited)" also while ufw is off, which is the default of Ubuntu. */
-export const IS_UFW_ACTIVE = `{ systemctl is-active -q ufw.service && grep -qsiE '^ENABLED=["'"'"']?yes' /etc/ufw/ufw.conf; }`;
+/** Succeeds if ufw filters packets. Its unit is "active (exited)" also while ufw is off, which is the default of Ubuntu. On Debian, it is inactive until the first boot after `ufw enable`. */
+export const IS_UFW_ACTIVE = `{ grep -qsiE '^ENABLED=["'"'"']?yes' /etc/ufw/ufw.conf && { systemctl is-active -q ufw.service || iptables -S ufw-user-input > /dev/null 2>&1; }; }`;
 
 export const IS_FIREWALLD_ACTIVE = 'systemctl is-active -q firewalld.service';
 

@@ -18,7 +18,8 @@ const registeredKey = clusterKey(
   'roles and addresses of the nodes',
   ({ nodes }): readonly Peer[] =>
     Object.values(nodes).flatMap(({ isControlPlane, internalIPs }) => {
-      const address = parseReported('address', internalIPs[0]);
+      // A kubelet writes these itself. A single wrong address counts as a move, which the user must allow. One next to the right one would not.
+      const address = internalIPs.length === 1 ? parseReported('address', internalIPs[0]) : undefined;
       return address === undefined ? [] : [{ role: isControlPlane ? 'control-plane' : 'worker', address }];
     }),
   (peers) => peers.map(({ address }) => address).join(' '),
