@@ -19,7 +19,11 @@ it('a record names adopted features next to the version that earlier releases re
   }));
 
 it('every set of features is read as it was recorded', () =>
-  fc.assert(fc.property(fc.subarray([...featureNames]), (names) => expect(featuresOfRecord(recordOf(new Set(names)))).toEqual(new Set(names)))));
+  fc.assert(
+    fc.property(fc.subarray([...featureNames]), (names) => {
+      expect(featuresOfRecord(recordOf(new Set(names)))).toEqual(new Set(names));
+    }),
+  ));
 
 it('ignores what a later kubewright or a person has written', () => {
   expect(featuresOfRecord({ defaults: 99, features: ['of-tomorrow'] })).toEqual(ALL_FEATURES);

@@ -34,7 +34,7 @@ export async function chooseMaker(release: Release, { signal, root, isReachable 
   return { maker: 'go', why: 'the servers of source upstream are unreachable' };
 }
 
-const OLD_POLICY = `. The lock file keeps kube-router ${firstUpstreamPolicy.version}; to get ${upstreamPolicy.version}, run kubewright artifacts lock --update`;
+const OLD_POLICY = `. The lock file keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
 
 /** Describes the source, the reason for it, and downloads that have neither a known digest nor a signature. `release` is the release as that source has it. */
 export function makerWords({ maker, why }: ChosenMaker, release: Release): string {

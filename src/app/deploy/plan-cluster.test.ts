@@ -28,7 +28,7 @@ const made = new Map(
 
 /** A recorded machine on which nothing is installed. It has no preflight facts. */
 const bare = (): string => {
-  const installed = ['links', 'sha256', 'texts', 'units', 'inputs', 'packages', 'images', 'processes', 'kubeconfigs', 'podhosts', 'runs', 'lock', 'preflight'];
+  const installed = ['links', 'sha256', 'texts', 'units', 'inputs', 'packages', 'images', 'processes', 'kubeconfigs', 'podhosts', 'runs', 'lock', 'preflight', 'encryption'];
   const stat = recorded('worker')['stat']?.trimEnd().split('\n').at(-1) ?? '';
   return encoded({ ...recorded('worker'), stat: `${stat}\n`, ...Object.fromEntries(installed.map((section) => [section, ''])) });
 };

@@ -12,7 +12,7 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
   const before = new Map(reviewed.steps.map((step) => [step.id, step]));
   const others = [
     ...(plan.cluster === reviewed.cluster ? [] : [`the reviewed plan is for the cluster ${reviewed.cluster}`]),
-    ...plan.steps.flatMap((step) => unreviewedIn(step, before.get(step.id))),
+    ...plan.steps.flatMap((step) => unreviewedIn(step, before.get(step.id) ?? before.get(formerId(step)))),
   ];
   if (others.length === 0) return;
   throw new AppError('refused', 'this plan is not the reviewed one; nothing was changed', {
@@ -21,10 +21,15 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
   });
 }
 
+/** The id that plans of kubewright 0.1.0 have for the step. */
+const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, '/forget');
+
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {
   // A proof changes nothing, so it needs no review.
   if (step.actions.length === 0) return [];
   if (reviewed === undefined) return [`not reviewed: ${step.id}: ${step.title}`];
+  // After an interruption, the new key is read where it is, instead of made anywhere.
+  if (step.actions.every(({ kind }) => kind === 'encryption-secret')) return [];
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
   const known = new Set(reviewed.actions.map(canonicalJson));
   // The handover belongs to the restart that follows it. Plans of kubewright 0.1.0 have only the restart.

@@ -51,7 +51,10 @@ export function plannedWorld({
   carryOut = async () => ({}),
 }: PlannedWorld = {}): WorldLog {
   const calls: string[] = [];
-  const loaded = { cluster: { nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }], wide: { network: { plugin } } }, warnings } as unknown as LoadedCluster;
+  const loaded = {
+    cluster: { nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }], wide: { network: { plugin }, endpoint: { port: 7443 }, addons: {} } },
+    warnings,
+  } as unknown as LoadedCluster;
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts });
   const verbs: Partial<Verbs> = {
     clusterFile: async () => ({

@@ -165,7 +165,9 @@ function packagesGoal(planning: Planning, context: NodeContext, { traits: { plat
   const isArchived = platform.osId === hostPackagesOf.osId && platform.osVersion === hostPackagesOf.osVersion;
   const archive = isArchived ? artifactsOf(planning, context).get('host-packages') : undefined;
   const keepOff = [{ package: 'haproxy', unit: 'haproxy.service' }];
-  return goal({ kind: 'packages', manager: family.packageManager, names: family.hostPackages, keepOff, ...(archive && { from: blobOf(archive) }) });
+  // Members of kubewright 0.1.0 lack Perl, and may have no mirror. Only `recover` needs it, and says so.
+  const names = joinStateOf(planning, context) === 'joined' ? family.hostPackages.filter((name) => name !== 'perl-interpreter') : family.hostPackages;
+  return goal({ kind: 'packages', manager: family.packageManager, names, keepOff, ...(archive && { from: blobOf(archive) }) });
 }
 
 function proxyGoal(planning: Planning, context: NodeContext, unit: string): Planned<Action> {

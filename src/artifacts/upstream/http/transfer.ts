@@ -98,7 +98,7 @@ async function attempt<T>(url: string, receiver: Receiver<T>, options: FetchOpti
     if (cause instanceof AppError) throw cause;
     if (options.signal.aborted) throw new AppError('interrupted', `the download of ${url} was interrupted`, { cause });
     if (!watch.signal.aborted) return errorFailure(cause);
-    return { words: 'could not be downloaded: the server does not answer', hint: UNREACHED, kind: contact.wasReached ? 'passing' : 'final' };
+    return { words: 'could not be downloaded: the server does not answer', hint: UNREACHED, kind: contact.wasReached ? 'passing' : 'unreachable' };
   } finally {
     answer?.destroy();
   }
