@@ -9,10 +9,10 @@ const WORK: Readonly<Record<MakerName, string>> = {
 };
 
 /** The source of the demo's programs and images, with a sentence on the reason and the time that it takes. */
-export async function demoSource(choice: MakerChoice): Promise<{ readonly maker: MakerName; readonly words: string }> {
+export async function demoSource(choice: MakerChoice): Promise<{ readonly maker: MakerName; readonly words: string; readonly isCached: boolean }> {
   const wanted = release(defaultVersion);
   const isCached = (await makerInCache(wanted, choice.root)) !== undefined;
   const { maker, why } = await chooseMaker(wanted, choice);
   const work = isCached ? 'downloads and builds nothing' : WORK[maker];
-  return { maker, words: `source ${maker}, because ${why}. The demo ${work}. The lab and the cluster take about two minutes` };
+  return { maker, isCached, words: `source ${maker}, because ${why}. The demo ${work}. The lab and the cluster take about two minutes` };
 }

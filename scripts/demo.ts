@@ -28,10 +28,11 @@ try {
 
 async function demo(): Promise<void> {
   await mkdir(DIRECTORY, { recursive: true });
-  const { maker, words } = await demoSource({ signal: new AbortController().signal });
+  const { maker, words, isCached } = await demoSource({ signal: new AbortController().signal });
   console.log(`demo: ${words}`);
   if (maker === 'go') await run('scripts/setup.sh', ['build']);
-  await Promise.all([show('artifacts', 'ensure', '--source', maker), raiseLab()]);
+  // With --source, the command would replace the files of an earlier kubewright in the cache by today's.
+  await Promise.all([show('artifacts', 'ensure', ...(isCached ? [] : ['--source', maker])), raiseLab()]);
   // The lock is made again with each cluster file, because an updated checkout builds other programs.
   await rm(LOCK_FILE, { force: true });
   await writeFile(CLUSTER_FILE, await answer('lab', 'cluster-file', '--name', LAB));

@@ -24,7 +24,7 @@ import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Pull } from '../../model/cluster.ts';
 import type { ChosenMaker } from './choose-maker.ts';
-import { chooseMaker, makerWords } from './choose-maker.ts';
+import { chooseImages, chooseMaker, makerWords } from './choose-maker.ts';
 import type { PackagesWay } from '../../rules/preflight/preflight-input.ts';
 
 /** The value of `--source`. */
@@ -64,6 +64,8 @@ export interface SourceContext {
   readonly onArtifact?: ((event: ArtifactEvent) => void) | undefined;
   /** It names the source, and the images that a cluster keeps. */
   readonly lock?: ArtifactLockJson | undefined;
+  /** Whether to take today's files, also if the cache has only those of kubewright 0.1.0. */
+  readonly isUpdate?: boolean | undefined;
   /** The source that was already chosen in this run. */
   readonly chosen?: ChosenMaker | undefined;
 }
@@ -74,7 +76,8 @@ export const fromMirror: PackagesWay = { from: 'mirror' };
 /** The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`. Throws `bundle-unfit`. */
 export async function chooseSource(release: Release, wish: SourceWish | undefined, context: SourceContext): Promise<ArtifactSource> {
   if (wish?.source === 'bundle') return bundleSource(release, wish.directory, context.signal);
-  return cacheSource(release, context.chosen ?? (await makerFor(release, wish?.source, context)), context);
+  const chosen = context.chosen ?? (await makerFor(release, wish?.source, context));
+  return cacheSource(await chooseImages(chosen.maker, release, { held: context.lock, isUpdate: context.isUpdate }), chosen, context);
 }
 
 /** The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`. */
@@ -93,9 +96,8 @@ const COST: Readonly<Record<MakerName, string>> = {
 };
 
 /** The cache. Missing artifacts are built or downloaded. */
-function cacheSource(named: Release, chosen: ChosenMaker, { signal, onArtifact, lock }: SourceContext): ArtifactSource {
+function cacheSource(release: Release, chosen: ChosenMaker, { signal, onArtifact }: SourceContext): ArtifactSource {
   const { maker } = chosen;
-  const release = releaseFrom(maker, named, lock);
   const graphs = new Map<Architecture, BuildGraph>();
   const graphFor = (architecture: Architecture): BuildGraph => {
     const graph = graphs.get(architecture) ?? makerGraph(maker, release, { architecture });

@@ -5,9 +5,9 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import type { ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { listGraph, verifyGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { HeldArtifacts, MakerName } from '../../artifacts/maker.ts';
+import type { MakerName } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
-import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph } from '../../artifacts/maker.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
@@ -18,8 +18,8 @@ import { compareVersions } from '../../model/kubernetes-version.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 import { knownRelease, settleRelease } from '../releases/settle-release.ts';
-import type { ChosenMaker } from './choose-maker.ts';
-import { chooseMaker, makerInCache, makerWords, releaseInCache } from './choose-maker.ts';
+import type { ChosenMaker, ImagesChoice } from './choose-maker.ts';
+import { chooseImages, chooseMaker, makerInCache, makerWords } from './choose-maker.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 
 /** A selection of artifacts. Without names, `ensure` takes the artifacts that clusters need, and the other commands take all. */
@@ -49,7 +49,7 @@ export interface ArtifactContext {
 
 /** Gets missing artifacts, and returns the list of the requested ones. */
 export async function obtainArtifacts(choice: ArtifactChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactListJson> {
-  const made = await settleMaker(choice, { signal, onProgress });
+  const made = await settleMaker({ ...choice, isUpdate: choice.source !== undefined }, { signal, onProgress });
   const names = namesOf(choice.names, anyClusterArtifacts, made.graph);
   for (const graph of graphsFor(made, choice.architectures)) await requireToolsFor(graph, names);
   const { json } = await surveyOf(choice, made, async (graph) => {
@@ -108,14 +108,14 @@ function toJson({ name, architecture, version, state, artifact }: ArtifactState 
 
 /** The build graph of the release, for the named source or an automatic choice. Reports which source it is. */
 export async function settleMaker(
-  { kubernetes = defaultVersion, source, held }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & { readonly held?: HeldArtifacts | undefined },
+  { kubernetes = defaultVersion, source, held, isUpdate }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & Omit<ImagesChoice, 'root'>,
   { signal, onProgress }: ArtifactContext,
 ): Promise<SettledMaker> {
   const choose = async (release: Release): Promise<ChosenMaker> => (source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' });
   const settled = await settleRelease(kubernetes, choose, { signal, onProgress, onArtifact: artifactNarrator(onProgress) });
   const { release, chosen = await choose(release) } = settled;
   const { maker } = chosen;
-  const made = releaseFrom(maker, release, held);
+  const made = await chooseImages(maker, release, { held, isUpdate });
   onProgress(`artifacts: ${makerWords(chosen, made)}`);
   return { maker, graph: makerGraph(maker, made) };
 }
@@ -126,7 +126,7 @@ async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactCho
   if (release === undefined)
     throw new AppError('refused', `the cache has nothing of Kubernetes ${kubernetes}`, { hint: `get it with kubewright artifacts ensure --kubernetes ${kubernetes}` });
   const maker = source ?? (await makerInCache(release)) ?? 'go';
-  return { maker, graph: makerGraph(maker, (await releaseInCache(maker, release)) ?? releaseFrom(maker, release)) };
+  return { maker, graph: makerGraph(maker, await chooseImages(maker, release, {})) };
 }
 
 function madeBy({ units }: BuildGraph): readonly ArtifactName[] {

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { artifactFileName, clusterArtifacts } from '../../artifacts/artifact.ts';
 import type { MakerName } from '../../artifacts/maker.ts';
-import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph, releasesFrom } from '../../artifacts/maker.ts';
 import { release } from '../../catalogue/catalogue.ts';
-import { chooseMaker } from './choose-maker.ts';
+import { chooseImages, chooseMaker } from './choose-maker.ts';
 
 const known = release('1.36.3');
 let root = '';
@@ -17,8 +17,8 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true }));
 
-async function fill(maker: MakerName, names = clusterArtifacts): Promise<void> {
-  const { dirOf } = makerGraph(maker, releaseFrom(maker, known), { root });
+async function fill(maker: MakerName, names = clusterArtifacts, age: 'current' | 'first' = 'current'): Promise<void> {
+  const { dirOf } = makerGraph(maker, releasesFrom(maker, known)[age], { root });
   for (const name of names) {
     const file = artifactFileName(name);
     await mkdir(dirOf(name), { recursive: true });
@@ -52,4 +52,14 @@ it.each<{ readonly what: string; readonly filled: readonly MakerName[]; readonly
 it('does not take half a cache for a whole one', async () => {
   await fill('go', clusterArtifacts.slice(1));
   expect(await choose(true)).toEqual({ maker: 'upstream', why: 'its servers are reachable' });
+});
+
+it.each(['go', 'upstream'] as const)('uses a cache that kubewright 0.1.0 filled from source %s, until the user asks for newer files', async (maker) => {
+  const { first, current } = releasesFrom(maker, known);
+  await fill(maker, clusterArtifacts, 'first');
+  expect([await choose(false), asked]).toEqual([{ maker, why: 'the cache has all its files from kubewright 0.1.0' }, 0]);
+  expect(await chooseImages(maker, known, { root })).toEqual(first);
+  expect(await chooseImages(maker, known, { root, isUpdate: true })).toEqual(current);
+  await fill(maker);
+  expect(await chooseImages(maker, known, { root })).toEqual(current);
 });

@@ -1,8 +1,8 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
 import { clusterArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { MakerName, MakerOptions } from '../../artifacts/maker.ts';
-import { makerGraph, makerNames, releasesFrom } from '../../artifacts/maker.ts';
+import type { HeldArtifacts, MakerName, MakerOptions } from '../../artifacts/maker.ts';
+import { makerGraph, makerNames, releaseFrom, releasesFrom } from '../../artifacts/maker.ts';
 import { answersForUpstream } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
@@ -29,12 +29,30 @@ export interface MakerChoice extends Pick<MakerOptions, 'root'> {
  */
 export async function chooseMaker(release: Release, { signal, root, isReachable = answersForUpstream }: MakerChoice): Promise<ChosenMaker> {
   const cached = await makerInCache(release, root);
-  if (cached !== undefined) return { maker: cached, why: 'all its files are in the cache' };
+  if (cached !== undefined) return { maker: cached, why: await cachedWords(cached, release, root) };
   if (await isReachable(release, signal)) return { maker: 'upstream', why: 'its servers are reachable' };
   return { maker: 'go', why: 'the servers of source upstream are unreachable' };
 }
 
-const OLD_POLICY = `. The lock file keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
+async function cachedWords(maker: MakerName, release: Release, root: string | undefined): Promise<string> {
+  const isCurrent = await isInCache(maker, releaseFrom(maker, release), root);
+  return isCurrent ? 'all its files are in the cache' : 'the cache has all its files from kubewright 0.1.0';
+}
+
+export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
+  /** The lock of the cluster, if it has one. */
+  readonly held?: HeldArtifacts | undefined;
+  /** Whether the user has asked for today's files. */
+  readonly isUpdate?: boolean | undefined;
+}
+
+/** The release with the images to use. A lock decides. Without one, a cache that has only the files of kubewright 0.1.0 decides, because the workstation may be offline. */
+export async function chooseImages(maker: MakerName, release: Release, { held, isUpdate, root }: ImagesChoice): Promise<Release> {
+  const cached = held === undefined && isUpdate !== true ? await releaseInCache(maker, release, root) : undefined;
+  return cached ?? releaseFrom(maker, release, held);
+}
+
+const OLD_POLICY = `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
 
 /** Describes the source, the reason for it, and downloads that have neither a known digest nor a signature. `release` is the release as that source has it. */
 export function makerWords({ maker, why }: ChosenMaker, release: Release): string {
@@ -53,12 +71,15 @@ export async function makerInCache(release: Release, root?: string): Promise<Mak
 }
 
 /** The release with the images of which the cache has all: today's, or those of kubewright 0.1.0. */
-export async function releaseInCache(maker: MakerName, release: Release, root?: string): Promise<Release | undefined> {
-  for (const made of Object.values(releasesFrom(maker, release))) {
-    for (const architecture of architectures) {
-      const states = await listGraph(makerGraph(maker, made, { root, architecture }), clusterArtifacts);
-      if (states.every(({ state }) => state !== 'absent')) return made;
-    }
-  }
+async function releaseInCache(maker: MakerName, release: Release, root?: string): Promise<Release | undefined> {
+  for (const made of Object.values(releasesFrom(maker, release))) if (await isInCache(maker, made, root)) return made;
   return undefined;
+}
+
+async function isInCache(maker: MakerName, made: Release, root: string | undefined): Promise<boolean> {
+  for (const architecture of architectures) {
+    const states = await listGraph(makerGraph(maker, made, { root, architecture }), clusterArtifacts);
+    if (states.every(({ state }) => state !== 'absent')) return true;
+  }
+  return false;
 }

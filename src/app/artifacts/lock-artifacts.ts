@@ -34,7 +34,7 @@ export async function lockArtifacts({ file, source: wish, architectures, isUpdat
   const found = await (isUpdate ? lookForLock : readLock)(loaded.path);
   if (found === undefined) throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
   const version = loaded.cluster.wide.kubernetesVersion;
-  const source = await sourceForVersion(version, wish, { signal, onProgress, onArtifact: artifactNarrator(onProgress), lock: isUpdate ? undefined : found.lock });
+  const source = await sourceForVersion(version, wish, { signal, onProgress, onArtifact: artifactNarrator(onProgress), lock: isUpdate ? undefined : found.lock, isUpdate });
   onProgress(`artifacts: ${source.words}`);
   const lock = lockOf(source, await source.obtain(everything(source, architectures ?? architecturesToLock(found.lock, source, wish))));
   const differences = found.lock === undefined ? [] : lockDifferences(found.lock, lock);

@@ -2,16 +2,16 @@ import { readIndex } from '../../artifacts/bundle-index.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import type { ArtifactSource, SourceContext, SourceWish } from '../artifacts/artifact-source.ts';
 import { chooseSource, makerFor } from '../artifacts/artifact-source.ts';
 import { tagsAmong } from './kubeadm-tags.ts';
 import type { ReleaseContext } from './settle-release.ts';
 import { knownRelease, releaseWith, settleRelease } from './settle-release.ts';
 
 /** The source of the programs and images for a version of Kubernetes. Asks the kubeadm of that version, if nothing else knows what belongs to it. Throws `usage`, `bundle-unfit` and `artifact-failed`. */
-export async function sourceForVersion(version: string, wish: SourceWish | undefined, context: ReleaseContext): Promise<ArtifactSource> {
-  const { lock, signal, onArtifact } = context;
-  const sourceContext = { signal, onArtifact, lock };
+export async function sourceForVersion(version: string, wish: SourceWish | undefined, context: ReleaseContext & Pick<SourceContext, 'isUpdate'>): Promise<ArtifactSource> {
+  const { lock, signal, onArtifact, isUpdate } = context;
+  const sourceContext = { signal, onArtifact, lock, isUpdate };
   if (wish?.source === 'bundle') return chooseSource((await knownRelease(version, context)) ?? (await releaseInBundle(version, wish.directory)), wish, sourceContext);
   const { release, chosen } = await settleRelease(version, (presumed) => makerFor(presumed, wish?.source, sourceContext), context);
   return chooseSource(release, wish, { ...sourceContext, chosen });
