@@ -16,6 +16,16 @@ import { makeDisks, VM_FSTAB } from './vm/vm-disks.ts';
 /** Directories outside the overlay, because the kernel does not allow the containers' overlays on top of another overlay. */
 export const DATA_DIRECTORIES = ['containerd', 'kubelet', 'etcd'] as const;
 const HOST_KEY = 'etc/ssh/ssh_host_ed25519_key';
+/**
+ * A container can write to the kernel of its host. An empty file masks each of Debian's settings that the host would share. It also masks the unit that would
+ * replace the host's formats of programs with Python's.
+ */
+const HOST_KERNEL_MASKS: Readonly<Record<string, string>> = {
+  'etc/sysctl.d/10-coredump-debian.conf': '',
+  'etc/sysctl.d/50-pid-max.conf': '',
+  'etc/sysctl.d/99-protect-links.conf': '',
+  'etc/systemd/system/systemd-binfmt.service': '',
+};
 
 /** The key that gives access to all machines of the lab. */
 export async function ensureLabKey(lab: string): Promise<void> {
@@ -59,7 +69,7 @@ export async function ensureMachineFiles(lab: LabState, machine: LabMachineState
 export function identityFiles(lab: LabState, machine: LabMachineState): Readonly<Record<string, string>> {
   const { name, address, isVm = false } = machine;
   const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway: gatewayOf(lab.subnet) };
-  return { 'etc/hostname': `${name}\n`, ...describeSystem(systemOf(lab, machine)).networkFiles(name, link), ...(isVm && { 'etc/fstab': VM_FSTAB }) };
+  return { 'etc/hostname': `${name}\n`, ...describeSystem(systemOf(lab, machine)).networkFiles(name, link), ...(isVm ? { 'etc/fstab': VM_FSTAB } : HOST_KERNEL_MASKS) };
 }
 
 async function makeHome(home: string, owner: number, authorizedKeys: string): Promise<void> {

@@ -38,6 +38,11 @@ it('a container comes back from two reboots, and stays off after its shutdown', 
   await lab('start', 'cp-1');
 });
 
+it("a container applies no setting to the host's kernel at boot", async () => {
+  const settings = await on('cp-1', '/usr/lib/systemd/systemd-sysctl --cat-config');
+  expect(settings.split('\n').filter((line) => /^-?[a-z]/.test(line) && !/^-?net\./.test(line))).toEqual([]);
+});
+
 describe('a virtual machine', () => {
   it('has its own kernel with cgroup v2, modules, AppArmor and swap, and reaches the container', async () => {
     const { address } = await listed('cp-1');
