@@ -24,7 +24,9 @@ describe('a worker whose logins take 10 s', () => {
     await read(worker, `set -C; echo 'sleep ${LOGIN_SECONDS}' > ${SSHRC}`);
     try {
       await run('status -o json');
-      await Promise.all(PATIENT.map(run));
+      await Promise.all(PATIENT.filter((line) => line !== 'verify').map(run));
+      // On two cores, other commands would make the API servers slow too.
+      await run('verify');
     } finally {
       await read(worker, `rm ${SSHRC}`);
     }
