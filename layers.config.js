@@ -14,6 +14,8 @@ export const layers = {
   model: [],
   catalogue: ['model'],
   spec: ['model', 'catalogue'],
+  // spec: the YAML reader, and the loader, which judges an imported file.
+  inventory: ['model', 'spec'],
   // catalogue: the images of a release.
   parts: ['model', 'catalogue'],
   shell: [],
@@ -30,7 +32,7 @@ export const layers = {
   hosts: ['shell', 'process'],
   artifacts: ['catalogue', 'process', 'hosts', 'shell'],
   lab: ['artifacts', 'hosts', 'process', 'shell', 'catalogue'],
-  app: ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
+  app: ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
   render: ['contract', 'app'],
   // Commands pass the results of `app/` to `render/`.
   // shell: quoting, for commands in messages.
@@ -43,7 +45,7 @@ export const layers = {
 };
 
 /** Folders of pure code, which reaches no files, programs, machines or clocks. */
-export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
+export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
 
 /** Modules of Node that reach outside the process. The folders in `pureFolders` may not import them. */
 export const impureBuiltins = [

@@ -8,7 +8,7 @@ const meanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   ok: 'done',
   internal: 'a bug in kubewright',
   usage: 'the command line is wrong, or the command needs a program, file or directory on your workstation that is missing or not usable',
-  invalidClusterFile: 'the cluster file is invalid, missing or not readable. kubewright opened no connection',
+  invalidClusterFile: 'the cluster file or inventory is invalid, missing or not readable. kubewright opened no connection',
   unreachable: 'a machine or the cluster is unreachable, or rejected the login or sudo',
   refused: 'preflight found problems, or the request is not safe or not possible. Nothing was changed',
   failedResumable: 'failed. To continue, run the command again',

@@ -15,6 +15,7 @@ import type * as ClusterFile from './files/cluster-file.ts';
 import type * as ReviewedPlan from './files/reviewed-plan.ts';
 import type * as ClusterFileSchema from './files/cluster-file-schema.ts';
 import type * as InitClusterFile from './files/init-cluster-file.ts';
+import type * as ImportInventory from './import/import-inventory.ts';
 import type * as Kubeconfig from './kubeconfigs/kubeconfig.ts';
 import type * as ListCertificates from './inspect/list-certificates.ts';
 import type * as Lab from './lab/lab.ts';
@@ -45,6 +46,7 @@ export interface Verbs {
   readonly clusterFile: () => Promise<Pick<typeof ClusterFile, 'readClusterFile'>>;
   readonly editedFile: () => Promise<Pick<typeof SaveEditedFile, 'saveEditedFile'>>;
   readonly init: () => Promise<Pick<typeof InitClusterFile, 'newClusterFile' | 'writeClusterFile'> & Pick<typeof AvailableReleases, 'newestRelease'>>;
+  readonly import: () => Promise<Pick<typeof ImportInventory, 'importInventory' | 'writeImportedFile'>>;
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;
   readonly plan: () => Promise<Pick<typeof PlanCluster, 'planCluster'>>;

@@ -10,6 +10,7 @@ import { completionCommand } from './completion/completion-command.ts';
 import type { CliContext } from './context.ts';
 import { describeCommand } from './help/describe.ts';
 import { etcdCommands } from './etcd/etcd-command.ts';
+import { importCommand } from './deploy/import-command.ts';
 import { initCommand } from './deploy/init-command.ts';
 import { kubeconfigCommand } from './inspect/kubeconfig-command.ts';
 import { labCommands } from './lab/lab-command.ts';
@@ -38,6 +39,7 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
   const root = buildRouteMap<string, CliContext>({
     routes: {
       init: initCommand,
+      import: importCommand,
       plan: planCommand,
       apply: applyCommand,
       node: nodeCommands,

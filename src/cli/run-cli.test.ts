@@ -17,6 +17,7 @@ describe('help', () => {
     expect(stdout).toMatchInlineSnapshot(`
       "USAGE
         kubewright init
+        kubewright import INVENTORY
         kubewright plan
         kubewright apply
         kubewright node add|remove|replace|move ...
@@ -55,6 +56,7 @@ describe('help', () => {
 
       COMMANDS
         init        write a first cluster file with comments
+        import      write a cluster file from a Kubespray inventory
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
         node        add, remove, replace and move nodes
@@ -161,6 +163,7 @@ describe('help', () => {
 
   it.each([
     ['init'],
+    ['import'],
     ['schema'],
     ['completion'],
     ['plan'],

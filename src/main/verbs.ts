@@ -5,6 +5,7 @@ export const verbs: Verbs = {
   clusterFile: () => import('../app/files/cluster-file.ts'),
   editedFile: () => import('../app/files/save-edited-file.ts'),
   init: async () => ({ ...(await import('../app/files/init-cluster-file.ts')), ...(await import('../app/releases/available-releases.ts')) }),
+  import: () => import('../app/import/import-inventory.ts'),
   schema: () => import('../app/files/cluster-file-schema.ts'),
   openFleet: () => import('../app/look/open-fleet.ts'),
   plan: () => import('../app/deploy/plan-cluster.ts'),

@@ -32,6 +32,7 @@ const noVerbs: Verbs = {
   clusterFile: unexpected('clusterFile'),
   editedFile: unexpected('editedFile'),
   init: unexpected('init'),
+  import: unexpected('import'),
   schema: unexpected('schema'),
   openFleet: unexpected('openFleet'),
   plan: unexpected('plan'),
