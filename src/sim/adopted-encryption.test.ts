@@ -114,3 +114,11 @@ it('Secrets would be unreadable if a round did not wait for the one before', asy
   }
   expect(world.violations.join('\n')).toContain('cannot read Secret');
 });
+
+it('keeps the key of a cluster that has lost the record of its defaults', async () => {
+  const world = copyOf();
+  await applyOn(world, loaded);
+  const { 'kube-system/kubewright': _lost, ...configMaps } = world.cluster!.configMaps;
+  world.cluster!.configMaps = configMaps;
+  expect(await finish(world, cluster)).toEqual([]);
+});

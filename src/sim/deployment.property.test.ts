@@ -7,7 +7,7 @@ import type { DeployPlan } from '../planners/board/step-types.ts';
 import { anyClusterEntry, clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { JOIN_MARK } from '../shell/remote-paths.ts';
 import type { Hooks } from './deployment.ts';
-import { applyOn, loadedOf } from './deployment.ts';
+import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
 import type { Mishap } from './mishaps.ts';
 import { cutWithin, mishaps, powerUp, withMishap } from './mishaps.ts';
@@ -89,6 +89,12 @@ describe('the quorum of etcd', () => {
     expect(world.violations).toEqual([]);
     powerUp(world);
     expect(await goOn(world, loaded)).toEqual([]);
+  });
+
+  it('is kept: a half-joined member that votes stays until the others have restarted', async () => {
+    const world = await worldWithHalfJoined();
+    const { plan } = await planOn(world, loadedOf(clusterOf({ ...plainEntry, etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } } })));
+    expect(plan.steps.map(({ id }) => id).filter((id) => /\/(etcd|forget-join)$/.test(id))).toEqual(['cp-1/etcd', 'cp-2/etcd', 'cp-3/forget-join']);
   });
 
   it('is seen to be lost by a plan without gates', async () => {
