@@ -6,7 +6,7 @@ import { parseDocument } from 'yaml';
 import type { BackupJson } from '../../src/contract/backup.ts';
 import { everythingOf } from '../lab-support/attempts.ts';
 import { auditedFrom } from '../lab-support/audit.ts';
-import { longestGapMs, membersServe, writeThroughAny } from '../lab-support/control-plane-watch.ts';
+import { membersServe, writerFor } from '../lab-support/control-plane-watch.ts';
 import { etcdMembers } from '../lab-support/etcd.ts';
 import { hostPace } from '../lab-support/host-pace.ts';
 import { apiEndpoints } from '../lab-support/kubeadm/story.ts';
@@ -20,19 +20,18 @@ import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
 import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../lab-support/samples.ts';
 import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
-import { SHARED_LAB, machinesOf, raiseLab, readClusterFile } from '../lab-support/test-lab.ts';
+import { writeSharedClusterFile } from '../lab-support/shared-settings.ts';
+import { SHARED_LAB, raiseLab, readClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
 const WELL_WITHIN_MS = 120_000;
 const AFTERWARDS = 'made-afterwards';
-const JOINS = 'cp-4';
 const QUOTA_BYTES = 6_442_450_944;
 
 /** The life of a cluster after its first day. Each test continues with the cluster of the test before, and this is the last file that uses the shared cluster. */
 describe('a running cluster', () => {
   let file: string;
   let first: Machine;
-  /** All machines that are nodes at the end. */
   let others: readonly Machine[];
   let observer: Machine;
   let operator: OperatorKubectl;
@@ -40,39 +39,17 @@ describe('a running cluster', () => {
   beforeAll(async () => {
     const cluster = sharedCluster();
     file = cluster.clusterFile;
-    const before = await machinesOf(SHARED_LAB.name);
-    first = await machineOfInit(before.filter(isControlPlane));
-    const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: 4 });
-    others = machines.filter(({ name }) => name !== first.name && (name === JOINS || cluster.machines.some((node) => node.name === name)));
+    const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: SHARED_LAB.controlPlanes + 1 });
+    await writeSharedClusterFile(file, machines);
+    // The test of a kill has added the fourth control plane, unless this file runs without it.
+    await mustKubewright(['apply', '-f', file, '--yes', '--no-verify']);
+    first = await machineOfInit(machines.filter(isControlPlane));
+    others = machines.filter(({ name }) => name !== first.name);
     observer = others.find(isControlPlane)!;
     operator = { ...(await operatorOf(cluster)), server: `https://${observer.address}:6443` };
   });
 
   afterAll(async () => endSharedCluster());
-
-  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
-    const document = parseDocument(readFileSync(file, 'utf8'));
-    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
-    document.addIn(
-      ['spec', 'nodes'],
-      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === JOINS),
-    );
-    writeFileSync(file, String(document));
-    const controlPlanes = [first, ...others.filter(isControlPlane)] as const;
-    const attempts = { write: writeThroughAny(operator.kubeconfig, controlPlanes), members: await membersServe(2, controlPlanes) };
-
-    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
-
-    expect(complaintsOf('apply', result)).toEqual([]);
-    const [writes, members] = [samples.get('write')!, samples.get('members')!];
-    console.log(`${Math.round(result.seconds)} s; ${writes.length} writes, longest gap ${longestGapMs(writes)} ms; ${members.length} looks at the members`);
-    expect(members.filter(({ isGood }) => !isGood)).toEqual([]);
-    expect(longestGapMs(writes)).toBeLessThan(5000);
-    const steps = ['cp-1/etcd', 'cp-2/etcd', 'cp-3/etcd', `${JOINS}/join`];
-    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
-    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
-    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
-  });
 
   it('loses the control plane that ran init, while kubectl, the API by its service, names and metrics go on', async () => {
     const remaining = { machines: others, operator, pods: await startProbePods(operator) };
@@ -90,6 +67,32 @@ describe('a running cluster', () => {
     expect(await apiEndpoints(operator)).toEqual(left.map(({ address }) => address).toSorted());
     const { report } = await auditedFrom(observer);
     expect(report.findings.filter(({ code }) => /^shared-|-of-one-node$|^kubernetes-endpoints/.test(code))).toEqual([]);
+  });
+
+  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
+    const document = parseDocument(readFileSync(file, 'utf8'));
+    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
+    document.addIn(
+      ['spec', 'nodes'],
+      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === first.name),
+    );
+    writeFileSync(file, String(document));
+    const members = others.filter(isControlPlane);
+    const controlPlanes = [members[0]!, ...members.slice(1), first] as const;
+    const writer = writerFor(operator.kubeconfig, controlPlanes);
+    const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
+
+    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
+
+    expect(complaintsOf('apply', result)).toEqual([]);
+    const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
+    console.log(`${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ${looks.length} looks at the members`);
+    expect(looks.filter(({ isGood }) => !isGood)).toEqual([]);
+    expect(longestGapMs).toBeLessThan(5000);
+    const steps = [...members.map(({ name }) => `${name}/etcd`), `${first.name}/join`];
+    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
+    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
+    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
   });
 
   it('gets back the contents of a backup, and nothing from after it', async () => {

@@ -1,20 +1,22 @@
 import { readFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import type { RequestOptions } from 'node:https';
 import { parse } from 'yaml';
 import { read } from './on-machine.ts';
-import type { Attempt, Sample } from './samples.ts';
+import type { Attempt } from './samples.ts';
 import type { Machine } from './test-lab.ts';
 
-const PATIENCE_MS = 4000;
+const PATIENCE_MS = 10_000;
+/** New connections would cost the two cores more than the requests. */
+const agent = new Agent({ keepAlive: true });
 const ETCD_PKI = '/etc/kubernetes/pki/etcd';
 
 type Login = Pick<RequestOptions, 'ca' | 'cert' | 'key'>;
 
-/** Resolves if the answer is 200. Each request has its own connection, as that of a new client. */
+/** Resolves if the answer is 200. */
 function succeeds(options: RequestOptions, body?: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const sent = request({ ...options, agent: false, signal: AbortSignal.timeout(PATIENCE_MS) }, (answer) => {
+    const sent = request({ ...options, agent, signal: AbortSignal.timeout(PATIENCE_MS) }, (answer) => {
       answer.resume();
       if (answer.statusCode === 200) resolve();
       else reject(new Error(`status ${answer.statusCode}`));
@@ -23,18 +25,29 @@ function succeeds(options: RequestOptions, body?: string): Promise<void> {
   });
 }
 
-/** A try that writes through each API server at its own address. It is good as soon as one accepts the write. */
-export function writeThroughAny(kubeconfig: string, controlPlanes: readonly Machine[]): Attempt {
+interface Writer {
+  /** Sends a write to each API server at its own address. It does not wait, so a write that hangs delays no later one. */
+  readonly send: Attempt;
+  /** How many were accepted, and the longest time until now without one. */
+  readonly report: () => { readonly accepted: number; readonly longestGapMs: number };
+}
+
+export function writerFor(kubeconfig: string, controlPlanes: readonly Machine[]): Writer {
   type Entries<K extends string> = readonly [Readonly<Record<K, Readonly<Record<string, string>>>>];
   const { clusters, users } = parse(readFileSync(kubeconfig, 'utf8')) as { readonly clusters: Entries<'cluster'>; readonly users: Entries<'user'> };
   const decoded = (text = ''): Buffer => Buffer.from(text, 'base64');
   const [{ cluster }, { user }] = [clusters[0], users[0]];
   const login: Login = { ca: decoded(cluster['certificate-authority-data']), cert: decoded(user['client-certificate-data']), key: decoded(user['client-key-data']) };
   const patch = { ...login, port: 6443, method: 'PATCH', path: '/api/v1/namespaces/default', headers: { 'content-type': 'application/merge-patch+json' } };
-  return async () => {
-    const writes = controlPlanes.map(({ name, address }) => succeeds({ ...patch, host: address }, JSON.stringify({ metadata: { annotations: { [name]: String(Date.now()) } } })));
-    await Promise.any(writes);
-    return { isGood: true, detail: '' };
+  const times = [performance.now()];
+  const write = ({ name, address }: Machine): Promise<unknown> =>
+    succeeds({ ...patch, host: address }, JSON.stringify({ metadata: { annotations: { [name]: String(Date.now()) } } })).then(() => times.push(performance.now()));
+  return {
+    send: () => {
+      void Promise.allSettled(controlPlanes.map(write));
+      return Promise.resolve({ isGood: true, detail: '' });
+    },
+    report: () => ({ accepted: times.length - 1, longestGapMs: Math.round(Math.max(...times.map((atMs, index) => (times[index + 1] ?? performance.now()) - atMs))) }),
   };
 }
 
@@ -46,10 +59,4 @@ export async function membersServe(least: number, controlPlanes: readonly [Machi
     const serving = controlPlanes.filter((_machine, index) => answers[index]?.status === 'fulfilled').map(({ name }) => name);
     return { isGood: serving.length >= least, detail: `serving: ${serving.join(' ')}` };
   };
-}
-
-/** The longest time without a good try, from the start of the samples to their end. */
-export function longestGapMs(samples: readonly Sample[]): number {
-  const ends = samples.filter(({ isGood }, index) => isGood || index === samples.length - 1).map(({ atMs, tookMs }) => atMs + tookMs);
-  return Math.max(...ends.map((endMs, index) => endMs - (ends[index - 1] ?? 0)));
 }
