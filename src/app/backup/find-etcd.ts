@@ -25,12 +25,11 @@ export interface EtcdSearch {
  * release before, so that an offline workstation opens no connection. Undefined if there are none.
  */
 export async function findEtcd(kubernetes: string, search: EtcdSearch): Promise<EtcdPrograms | undefined> {
-  const release = (minorOf(kubernetes) && ((await knownRelease(kubernetes)) ?? presumedRelease(kubernetes))) ?? releaseOf(defaultVersion);
-  for (const maker of makerNames) {
-    const graph = workstationGraph(maker, release);
-    const cached = graph && programsAmong((await listGraph(graph, etcdPrograms)).flatMap(({ artifact }) => artifact ?? []));
-    if (cached !== undefined) return cached;
-  }
+  const known = minorOf(kubernetes) && (await knownRelease(kubernetes));
+  const release = known ?? (minorOf(kubernetes) && presumedRelease(kubernetes)) ?? releaseOf(defaultVersion);
+  // A workstation that never saw the release of the backup may still have the default one.
+  const cached = (await inCache(release)) ?? (known === undefined ? await inCache(releaseOf(defaultVersion)) : undefined);
+  if (cached !== undefined) return cached;
   if (search.source !== undefined) return obtain(search.source, release, search);
   if (workstationGraph('upstream', release) === undefined || (await makerInCache(release)) !== 'upstream') return undefined;
   return obtain('upstream', release, search).catch((cause: unknown) => {
@@ -38,6 +37,15 @@ export async function findEtcd(kubernetes: string, search: EtcdSearch): Promise<
     search.onProgress(cause.message);
     return undefined;
   });
+}
+
+async function inCache(release: Release): Promise<EtcdPrograms | undefined> {
+  for (const maker of makerNames) {
+    const graph = workstationGraph(maker, release);
+    const cached = graph && programsAmong((await listGraph(graph, etcdPrograms)).flatMap(({ artifact }) => artifact ?? []));
+    if (cached !== undefined) return cached;
+  }
+  return undefined;
 }
 
 async function obtain(maker: MakerName, release: Release, { signal, onProgress }: EtcdSearch): Promise<EtcdPrograms | undefined> {
