@@ -144,10 +144,10 @@ it('upgrades two workers at the same time if the file allows it', async () => {
 
 it('would stop control planes together if one did not wait for the other', async () => {
   const world = running();
-  const hasty = (plan: DeployPlan): DeployPlan => ({
-    ...plan,
-    steps: plan.steps.map((step) => (step.id.endsWith('/upgrade') ? { ...step, gates: [], takesDown: [], needs: [{ step: 'cp-3/images', when: 'succeeded' }] } : step)),
-  });
+  const hasty = (plan: DeployPlan): DeployPlan => {
+    const { needs } = plan.steps.find(({ id }) => id === 'cp-2/upgrade')!;
+    return { ...plan, steps: plan.steps.map((step) => (step.id === 'cp-3/upgrade' ? { ...step, gates: [], takesDown: [], needs } : step)) };
+  };
   await applyOn(world, loaded, { change: hasty });
   expect(world.violations.join('\n')).toContain('does not serve');
 });

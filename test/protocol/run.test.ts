@@ -78,7 +78,7 @@ test.each(['detached', 'attached'] as const)('a script (%s) has an empty environ
       signal,
     ),
   );
-  expect(linesOf(events)).toEqual(['0077', 'HOME KW_IN KW_NONCE KW_RUN PATH PWD ', '700', '600', '1']);
+  expect(linesOf(events)).toEqual(['0077', 'HOME KW_FACTOR KW_IN KW_NONCE KW_RUN PATH PWD ', '700', '600', '1']);
 });
 
 test.each(['detached', 'attached'] as const)('a secret of a %s run is in no argument and no file afterwards', async (mode) => {
