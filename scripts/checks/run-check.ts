@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { AppError } from '../../src/errors/app-error.ts';
 import { runProgram } from '../../src/process/run-program.ts';
-import type { Check, VitestCheck } from './tiers.ts';
+import type { Check, VitestCheck } from './check.ts';
 import type { Counts } from './vitest-counts.ts';
 import { vitestCounts } from './vitest-counts.ts';
 

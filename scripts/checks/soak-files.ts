@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Check } from './tiers.ts';
+import type { Check } from './check.ts';
 
 /** The lab from which most soak tests start. See `test/lab-support/saved-cluster.ts`. */
 export const SAVED_LAB_NAME = 'kwsaved';

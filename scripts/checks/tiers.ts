@@ -1,16 +1,6 @@
 import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
+import type { Check } from './check.ts';
 import { soakFiles } from './soak-files.ts';
-
-/** A program whose exit code counts as one test, or a vitest project whose tests are counted one by one. */
-export type Check = { readonly name: string; readonly command: readonly [program: string, ...args: string[]] } | VitestCheck;
-
-export interface VitestCheck {
-  readonly name: string;
-  readonly vitestProject: string;
-  /** Default: all files of the project. */
-  readonly files?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-}
 
 /** Checks that belong together. Tiers run one after the other, the checks of a tier at most `atOnce` at a time. */
 export interface Tier {

@@ -68,7 +68,8 @@ function wordsOf(error: unknown): Words {
 function wordsOfFlag(error: unknown): Words | undefined {
   if (error instanceof FlagNotFoundError) return { what: `unknown flag --${error.input}`, input: error.input, meant: error.corrections.map((name) => `--${kebab(name)}`) };
   if (error instanceof AliasNotFoundError) return { what: `unknown flag -${error.input}` };
-  if (error instanceof EnumValidationError) return { what: `--${error.externalFlagName} takes ${error.values.join(', ').replace(/, (?=[^,]*$)/, ' or ')}, not ${JSON.stringify(error.input)}` };
+  if (error instanceof EnumValidationError)
+    return { what: `--${error.externalFlagName} takes ${error.values.join(', ').replace(/, (?=[^,]*$)/, ' or ')}, not ${JSON.stringify(error.input)}` };
   if (error instanceof UnsatisfiedFlagError) return { what: `--${error.externalFlagName} needs a value` };
   if (error instanceof UnexpectedFlagError)
     return { what: `--${error.externalFlagName} is given twice: ${JSON.stringify(error.previousInput)} and ${JSON.stringify(error.input)}` };

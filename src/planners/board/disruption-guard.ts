@@ -1,26 +1,9 @@
 import type { Action } from '../../actions/action.ts';
 import type { Disruption } from '../../actions/disruption.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import type { Reported } from '../../model/reported.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { Gate, Draft } from './step-types.ts';
+import type { Draft, Gate, TurnOnControlPlane } from './step-types.ts';
 import { means } from './step-types.ts';
-
-/** A control plane that works while another one takes its turn. */
-export interface ServingNode {
-  readonly node: string;
-  /** Its API server, by its own address. Undefined if the node reports no valid one. */
-  readonly server: Reported<'server'> | undefined;
-  /** Undefined if the plan restarts no etcd member. */
-  readonly peerURL?: string;
-}
-
-/** The control plane on which a step takes its turn. `inTurn` sets it. */
-export interface TurnOnControlPlane {
-  readonly own: ServingNode;
-  readonly others: readonly ServingNode[];
-  readonly gateDeadlineMs: number;
-}
 
 /** What a step gets because of what it disrupts. */
 export interface Guard {

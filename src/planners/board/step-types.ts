@@ -2,7 +2,6 @@ import type { Action } from '../../actions/action.ts';
 import type { Disruption } from '../../actions/disruption.ts';
 import type { Reported } from '../../model/reported.ts';
 import type { HostId, Plan, Planned, Step } from '../../plan/plan.ts';
-import type { TurnOnControlPlane } from './disruption-guard.ts';
 import type { DraftNeed } from './step-handle.ts';
 
 /** A condition judged on fresh facts. */
@@ -48,6 +47,22 @@ export function controlPlanesBut(node: string): Pool {
 /** The control plane that a pool leaves out. */
 export function leftOutOf(pool: string): string | undefined {
   return pool.startsWith(`${CONTROL_PLANES} but `) ? pool.slice(`${CONTROL_PLANES} but `.length) : undefined;
+}
+
+/** A control plane that works while another one takes its turn. */
+export interface ServingNode {
+  readonly node: string;
+  /** Its API server, by its own address. Undefined if the node reports no valid one. */
+  readonly server: Reported<'server'> | undefined;
+  /** Undefined if the plan restarts no etcd member. */
+  readonly peerURL?: string;
+}
+
+/** The control plane on which a step takes its turn. `inTurn` sets it. */
+export interface TurnOnControlPlane {
+  readonly own: ServingNode;
+  readonly others: readonly ServingNode[];
+  readonly gateDeadlineMs: number;
 }
 
 /** A step as its planner drafts it, before its goals are checked. */

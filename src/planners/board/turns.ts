@@ -1,8 +1,7 @@
 import type { HostId } from '../../plan/plan.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from './draft-board.ts';
-import type { Draft } from './step-types.ts';
-import type { ServingNode } from './disruption-guard.ts';
+import type { Draft, ServingNode } from './step-types.ts';
 import type { DraftNeed, StepHandle, SomeStep } from './step-handle.ts';
 import { isPlanned, isRefused, present, after } from './step-handle.ts';
 

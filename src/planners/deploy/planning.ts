@@ -15,7 +15,7 @@ import type { HostId, Slot } from '../../plan/plan.ts';
 import { toHostId, slotId } from '../../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../../facts/decisions/conntrack.ts';
 import type { ArtifactRefs } from '../machine/artifact-refs.ts';
-import type { ServingNode } from '../board/disruption-guard.ts';
+import type { ServingNode } from '../board/step-types.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Restoration } from '../restore/restoration.ts';
 import { sysctlNames } from '../files/system.ts';

@@ -11,7 +11,7 @@ import type { Finding } from '../../rules/finding.ts';
 import type { Repair } from '../../rules/repair.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { HostId } from '../../plan/plan.ts';
-import type { ServingNode } from '../board/disruption-guard.ts';
+import type { ServingNode } from '../board/step-types.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 
 /** A finding that is not repaired here, with instructions for a person. */
