@@ -13,6 +13,17 @@ export const POLICIES = { input: 'kubewright-input', forward: 'kubewright-pods' 
 
 export const HAS_POLICIES = `{ ${IS_FIREWALLD_ACTIVE} && firewall-cmd --get-policies | grep -qw ${POLICIES.input}; }`;
 
+/** Prints what each zone admits, one entry a line. Interfaces and rules that reject are left out, because Docker, libvirt and fail2ban set them again by themselves. */
+const admitted = (flag: string): string =>
+  `firewall-cmd ${flag} --list-all-zones | awk '/^[^ \\t]/ { zone = $1 } $1 ~ /^(services|ports|sources):$/ { for (i = 2; i <= NF; i++) print zone, $1, $i } $1 == "rule" && / accept/ { $1 = $1; print zone, $0 }'`;
+
+/** A reload drops what is not permanent. That may be the rule for SSH, so the script fails instead. */
+export const RELOAD_FIREWALLD = `{
+  lost=$(${admitted('')} | grep -vxF "$(${admitted('--permanent')})" || :)
+  [ -z "$lost" ] || { printf '%s\\n' "$lost" 'firewalld would lose these rules in a reload. Keep them with firewall-cmd --runtime-to-permanent, or drop them with firewall-cmd --reload'; exit 1; }
+  firewall-cmd --reload
+}`;
+
 /** Removes all of kubewright's rules, also if ufw is off by now. A line has ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION COMMENT. */
 export const UFW_RULES_AWAY = `rules=$(sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p' ${UFW_RULES})
 printf '%s\\n' "$rules" | while read -r action protocol port to _ from _; do

@@ -1,4 +1,4 @@
-import { HAS_POLICIES, IS_FIREWALLD_ACTIVE, UFW_MARK, UFW_RULES, UFW_RULES_AWAY } from './firewall-shell.ts';
+import { HAS_POLICIES, IS_FIREWALLD_ACTIVE, RELOAD_FIREWALLD, UFW_MARK, UFW_RULES, UFW_RULES_AWAY } from './firewall-shell.ts';
 import { command, quote } from './quote.ts';
 import { CONFIG_DIR } from './remote-paths.ts';
 
@@ -57,7 +57,7 @@ export const MACHINE_STATES = {
   firewalld: {
     path: 'policies of firewalld',
     now: `! ${HAS_POLICIES} || printf present`,
-    back: () => `! ${IS_FIREWALLD_ACTIVE} || firewall-cmd --reload`,
+    back: () => `! ${IS_FIREWALLD_ACTIVE} || ${RELOAD_FIREWALLD}`,
     shown: () => 'firewall-cmd --reload',
   },
   semodule: {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { RELOAD_FIREWALLD } from '../../src/shell/firewall-shell.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
 import type { StockCluster, StockLab } from '../lab-support/stock-systems.ts';
@@ -29,6 +30,12 @@ function more({ clusterFile, machine }: StockCluster): void {
     expect(await reaches(machine('w-1'), machine('cp-2'), 10_250)).toBe(false);
     await mustKubewright(['apply', '-f', clusterFile, '--yes']);
     expect(await reaches(machine('w-1'), machine('cp-2'), 10_250)).toBe(true);
+  });
+
+  it('does not reload firewalld while it admits a port only until the next reload', async () => {
+    await read(machine('cp-1'), 'firewall-cmd --add-port 2222/tcp');
+    expect(await read(machine('cp-1'), `(${RELOAD_FIREWALLD}) || firewall-cmd --list-ports`)).toMatch(/ports: 2222\/tcp\n.*would lose.*\n2222\/tcp/);
+    await read(machine('cp-1'), 'firewall-cmd --remove-port 2222/tcp');
   });
 
   it('removes the rules for a worker that leaves', async () => {

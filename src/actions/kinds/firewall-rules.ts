@@ -1,7 +1,7 @@
 import { firewallKey } from '../../facts/machine/machine-keys.ts';
 import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
 import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { HAS_POLICIES, POLICIES, UFW_COMMENT, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_RULES } from '../../shell/firewall-shell.ts';
 import { recordState } from '../../shell/machine-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
@@ -66,8 +66,8 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
   script: (action) => ({
     shell: [
       recordState(action.firewall),
-      // firewalld makes new policies only at a reload. That drops rules that the user has not made permanent, so later changes do without it.
-      ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || firewall-cmd --reload`] : []),
+      // firewalld makes new policies only at a reload. Later changes do without it.
+      ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || ${RELOAD_FIREWALLD}`] : []),
       ...commandsOf(action),
       ...(action.firewall === 'ufw' ? partsOf(action.add).map(ufwCheck) : []),
     ].join('\n'),
