@@ -15,6 +15,7 @@ import type { Progress } from './kind.ts';
 import { actionKinds, kindOf } from './kinds.ts';
 import { registry } from './registry.ts';
 import { anyAction } from './testing/any-action.ts';
+import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
@@ -51,6 +52,8 @@ function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
   if (action.kind === 'endpoint-absent') return { ...cluster, apiEndpoints: [action.address] };
   if (action.kind === 'node-returned') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node, { annotations: { [DRAINED_ANNOTATION]: 'begun' } }) } };
   if (action.kind === 'node-drained' || action.kind === 'node-out-of-service') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
+  if (action.kind === 'control-plane-schedulable') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
+  if (action.kind === 'kube-proxy-switched') return { ...cluster, nodes: { [action.node]: nodeFact(action.node, { annotations: { [SWITCH_DUE_ANNOTATION]: 'ipvs' } }) } };
   if (action.kind === 'kubelet-version') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'node-settings' || action.kind === 'control-plane-marked') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'rolled-out' || action.kind === 'workload-restarted') return { ...cluster, workloads: { [action.workload]: ROLLING, ...workloads } };

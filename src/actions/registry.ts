@@ -20,6 +20,9 @@ import { componentSettingsKind } from './kinds/component-settings.ts';
 import { configMapEntryKind } from './kinds/config-map-entry.ts';
 import { controlPlaneRetiredKind } from './kinds/control-plane-retired.ts';
 import { daemonPodsReadyKind } from './kinds/daemon-pods-ready.ts';
+import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.ts';
+import { kubeProxyDueKind, kubeProxySwitchedKind } from './kinds/kube-proxy-due.ts';
+import { kubeProxyReplacedKind, kubeProxyRulesKind } from './kinds/kube-proxy-rules.ts';
 import { departedNodesKind } from './kinds/departed-nodes.ts';
 import { connectionsForgottenKind } from './kinds/connections-forgotten.ts';
 import { endpointAbsentKind } from './kinds/endpoint-absent.ts';
@@ -97,6 +100,7 @@ export const registry = {
   'control-plane-cas': controlPlaneCasKind,
   'control-plane-marked': controlPlaneMarkedKind,
   'control-plane-retired': controlPlaneRetiredKind,
+  'control-plane-schedulable': controlPlaneSchedulableKind,
   'controllers-restarted': controllersRestartedKind,
   'daemon-pods-ready': daemonPodsReadyKind,
   'departed-nodes': departedNodesKind,
@@ -118,6 +122,10 @@ export const registry = {
   'firewall-rules': firewallRulesKind,
   'given-back': givenBackKind,
   images: imagesKind,
+  'kube-proxy-due': kubeProxyDueKind,
+  'kube-proxy-replaced': kubeProxyReplacedKind,
+  'kube-proxy-rules': kubeProxyRulesKind,
+  'kube-proxy-switched': kubeProxySwitchedKind,
   'kubeadm-addon': kubeadmAddonKind,
   'kubeadm-init': kubeadmInitKind,
   'kubeadm-join': kubeadmJoinKind,

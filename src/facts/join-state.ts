@@ -6,6 +6,8 @@ import { ownKubeletProbes, kubeletIdentity } from './own-kubelet.ts';
 import { CONTROL_PLANE_COMPONENTS, KUBEADM_TRACES, KUBELET_CONF, manifestPath } from './kubernetes-paths.ts';
 import type { View } from './snapshot.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
+import { isKubeProxyDisabled } from './kube-proxy-state.ts';
+import { STARTED_LATER } from './unit-inputs.ts';
 
 /** How far a node has joined the cluster. The facts come from the host and from a healthy control plane. */
 export type JoinState =
@@ -109,13 +111,14 @@ function halfDone(mark: string, reading: Reading<View>): JoinState {
 }
 
 /** Objects from the last phases of `kubeadm init`. If all exist, init has finished. */
-const INIT_RESULTS = ['kube-system/DaemonSet/kube-proxy', 'kube-system/Deployment/coredns'];
+function hasInitResults(cluster: ClusterFacts): boolean {
+  const { workloads, configMaps } = cluster;
+  // A cluster that is only predicted has no texts yet.
+  const hasKubeProxy = 'kube-system/DaemonSet/kube-proxy' in workloads || isKubeProxyDisabled(cluster) || cluster.uid === STARTED_LATER;
+  return hasKubeProxy && 'kube-system/Deployment/coredns' in workloads && 'kube-public/cluster-info' in configMaps;
+}
 
-const initKey = clusterKey(
-  'results of kubeadm init',
-  ({ workloads, configMaps }) => INIT_RESULTS.every((name) => name in workloads) && 'kube-public/cluster-info' in configMaps,
-  String,
-);
+const initKey = clusterKey('results of kubeadm init', hasInitResults, String);
 
 /**
  * The state of the node on which init runs or ran. If no API answers, files that init left on the host mean that it is half-done.

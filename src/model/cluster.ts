@@ -4,6 +4,7 @@ import type { Membership } from './membership.ts';
 import type { RolloutGroup } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
 import type { MachineSettings } from './machines.ts';
+import type { KubeProxyMode } from './kube-proxy-mode.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -127,6 +128,12 @@ export interface ClusterWide {
   readonly args: ComponentArgs<ClusterScoped<string>>;
   readonly kubeletConfig: SharedSettings;
   readonly kubeProxyConfig: SharedSettings;
+  /** If absent, iptables. With the user's own network plugin, the user may then delete kube-proxy. */
+  readonly kubeProxyMode?: KubeProxyMode;
+  /** Control planes run applications too. */
+  readonly isSchedulable?: true;
+  /** Other machines and pods may read the metrics of the components. `args` and `kubeProxyConfig` already have the addresses for that. */
+  readonly exposesMetrics?: true;
   /** If absent, pods are restricted only in namespaces that have their own labels. */
   readonly podSecurity?: PodSecurityStandard;
   /** Whether each add-on is enabled, by its key below `spec.addons`. */

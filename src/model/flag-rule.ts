@@ -1,3 +1,5 @@
+import type { FitsAll } from './wildcards.ts';
+
 /** Scope of a flag or configuration field. `node`: it has a value of one node. `managed`: kubewright sets it. `cluster`: the user sets it for the whole cluster. */
 export type FlagScope = 'node' | 'managed' | 'cluster';
 
@@ -15,6 +17,8 @@ export interface FlagRule {
   readonly names?: 'file';
   /** Text that every value from the user must contain. */
   readonly mustHold?: string;
+  /** For node rules: values that belong to no single node, such as a wildcard address. They may be shared. */
+  readonly fitsAll?: FitsAll;
 }
 
 export type FlagRules = Readonly<Record<string, FlagRule>>;

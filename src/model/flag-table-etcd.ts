@@ -1,5 +1,6 @@
 import type { FlagRules } from './flag-rule.ts';
 import { cluster, each, fixed, managed, node } from './flag-rule.ts';
+import { isEtcdMetricsWildcard } from './wildcards.ts';
 
 const OWN = 'remove it: kubeadm derives it on each control plane';
 const NODE_ARGS = 'write it under each node: spec.nodes[].etcd.extraArgs';
@@ -17,7 +18,11 @@ export const etcdFlags: FlagRules = {
   ),
   'initial-advertise-peer-urls': node('the address that other members use for this one', OWN, ADDRESS),
   ...each(node('an address of this machine. etcd on another machine cannot listen on it', OWN, ADDRESS), ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls']),
-  'listen-metrics-urls': { ...node('addresses of this machine. The kubelet checks the health of the member on loopback', NODE_ARGS), mustHold: PROBED_URL },
+  'listen-metrics-urls': {
+    ...node('addresses of this machine. The kubelet checks the health of the member on loopback', NODE_ARGS),
+    mustHold: PROBED_URL,
+    fitsAll: isEtcdMetricsWildcard,
+  },
   ...each(fixed('settings for the first start of this member', OWN), ['initial-cluster', 'initial-cluster-state', 'initial-cluster-token']),
   ...each(node('the identity of this member', NODE_ARGS), ['distributed-tracing-instance-id', 'experimental-distributed-tracing-instance-id']),
 

@@ -1,6 +1,7 @@
 import type { FlagRules } from './flag-rule.ts';
 import { cluster, each, file, managed, node } from './flag-rule.ts';
 import { commonFlagRules } from './flag-table-common.ts';
+import { isWildcard } from './wildcards.ts';
 
 const NODE_ARGS = 'write it under each node: spec.nodes[].apiServer.extraArgs';
 const BY_KUBEADM = 'kubeadm sets it, to files or values that it creates';
@@ -13,7 +14,7 @@ export const kubeApiserverFlags: FlagRules = {
     'remove it: each API server advertises the address of its own node, spec.nodes[].address',
     'spec.nodes[].address',
   ),
-  'bind-address': node('an address of this machine. An API server on another machine cannot listen on it, and does not start', NODE_ARGS),
+  'bind-address': { ...node('an address of this machine. An API server on another machine cannot listen on it, and does not start', NODE_ARGS), fitsAll: isWildcard },
   ...each(node('the address that other API servers use for this one', NODE_ARGS), ['peer-advertise-ip', 'peer-advertise-port']),
   'external-hostname': node('the host name of this API server', NODE_ARGS),
 

@@ -1,6 +1,7 @@
 import type { FlagRules } from './flag-rule.ts';
 import { cluster, each, file, managed, node } from './flag-rule.ts';
 import { controllerFlags } from './flag-table-common.ts';
+import { isWildcard } from './wildcards.ts';
 
 const NODE_ARGS = 'write it under each node: spec.nodes[].controllerManager.extraArgs';
 const SIGNERS = ['kube-apiserver-client', 'kubelet-client', 'kubelet-serving', 'legacy-unknown'].flatMap((signer) => [
@@ -11,7 +12,7 @@ const SIGNERS = ['kube-apiserver-client', 'kubelet-client', 'kubelet-serving', '
 /** kube-controller-manager of the Kubernetes releases in the catalogue. */
 export const kubeControllerManagerFlags: FlagRules = {
   ...controllerFlags,
-  'bind-address': node('an address of this machine. The default is loopback', NODE_ARGS),
+  'bind-address': { ...node('an address of this machine. The default is loopback', NODE_ARGS), fitsAll: isWildcard },
   'flex-volume-plugin-dir': {
     ...node('a directory that depends on the operating system. With a read-only /usr, the default cannot be created', 'remove it: the pod gets no files of the machine'),
     names: 'file',

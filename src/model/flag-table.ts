@@ -58,6 +58,11 @@ export function classifyField(kind: ConfigurationKind, path: string): Classifica
   return { name: path, ...(listed ?? { ...BY_DEFAULT, listed: false }) };
 }
 
+/** The rule for one value of a shared setting. A value that fits every node belongs to the cluster. */
+export function withValue(classification: Classification, value: unknown): Classification {
+  return classification.fitsAll?.(value) === true ? { ...classification, scope: 'cluster' } : classification;
+}
+
 /** Flags of a program that may belong to one node but have no rule. A test expects none. */
 export function unclassified(component: ClassifiedComponent, helpText: string): readonly string[] {
   return flagsOfHelp(helpText)
@@ -96,7 +101,7 @@ export function sharedArgs(component: ClassifiedComponent, args: readonly Compon
   const passed: ComponentArg<ClusterScoped<string>>[] = [];
   const refused: RefusedArg[] = [];
   for (const arg of args) {
-    const { scope, ...classification } = classifyFlag(component, arg.name);
+    const { scope, ...classification } = withValue(classifyFlag(component, arg.name), arg.value);
     if (scope === 'cluster') passed.push({ name: clusterScoped(arg.name), value: clusterScoped(arg.value) });
     else refused.push({ arg, classification: { ...classification, scope } });
   }

@@ -1,7 +1,7 @@
 import type { ClusterWide } from '../model/cluster.ts';
 import { builtInAddons } from './addons/built-in-addons.ts';
 import { coreDns } from './addons/coredns/coredns.ts';
-import { kubeProxy, usersKubeProxy } from './addons/kube-proxy/kube-proxy.ts';
+import { kubeProxy, kubeProxyFor } from './addons/kube-proxy/kube-proxy.ts';
 import { localProxy } from './endpoint/local-proxy.ts';
 import { stackedEtcd } from './etcd/stacked-etcd.ts';
 import { controlPlane, kubelet } from './kubernetes.ts';
@@ -9,6 +9,7 @@ import { flannel } from './network/flannel/flannel.ts';
 import { usersPlugin } from './network/users-plugin.ts';
 import type { Addon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
 import { containerd } from './runtime/containerd.ts';
+import { monitoringOf } from './monitoring.ts';
 
 /** What one cluster is made of. */
 export interface Parts {
@@ -16,6 +17,8 @@ export interface Parts {
   readonly runtime: Part;
   readonly endpoint: Part;
   readonly kubeProxy: AppliedPart;
+  /** Absent if components serve their metrics only on loopback. */
+  readonly monitoring?: Part;
   readonly network: NetworkPlugin;
   readonly dns: AppliedPart;
   readonly addons: readonly Addon[];
@@ -29,12 +32,14 @@ export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], N
 export function partsOf(choices: Choices): Parts {
   const { wide } = choices;
   const network = networkPlugins[wide.network.plugin];
+  const services = kubeProxyFor(wide.kubeProxyMode, network.owner);
   const isWanted = (addon: Addon): boolean => (addon.key === undefined || wide.addons[addon.key] === true) && addon.isWanted?.(choices, network) !== false;
   return {
     etcd: stackedEtcd,
     runtime: containerd,
     endpoint: localProxy(wide.endpoint),
-    kubeProxy: network.owner === 'user' ? usersKubeProxy : kubeProxy,
+    kubeProxy: services,
+    ...(wide.exposesMetrics === true && { monitoring: monitoringOf([controlPlane, stackedEtcd, kubelet, services]) }),
     network,
     dns: coreDns,
     addons: builtInAddons.filter(isWanted),
@@ -44,7 +49,18 @@ export function partsOf(choices: Choices): Parts {
 
 /** The parts that a cluster has. */
 export function allOf(parts: Parts): readonly Part[] {
-  return [controlPlane, parts.etcd, parts.runtime, kubelet, parts.endpoint, parts.kubeProxy, parts.network, parts.dns, ...parts.addons];
+  return [
+    controlPlane,
+    parts.etcd,
+    parts.runtime,
+    kubelet,
+    parts.endpoint,
+    parts.kubeProxy,
+    parts.network,
+    parts.dns,
+    ...parts.addons,
+    ...(parts.monitoring === undefined ? [] : [parts.monitoring]),
+  ];
 }
 
 /** Every part with objects that any cluster can have. */

@@ -46,6 +46,7 @@ export interface ClusterDocument {
   readonly clusterName?: string;
   readonly networking?: { readonly podSubnet?: string; readonly serviceSubnet?: string; readonly dnsDomain?: string };
   readonly controlPlaneEndpoint: string;
+  readonly proxy?: { readonly disabled?: boolean };
   readonly apiServer?: { readonly certSANs?: readonly string[]; readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
   readonly controllerManager?: { readonly extraArgs?: readonly Arg[] };
   readonly scheduler?: { readonly extraArgs?: readonly Arg[] };

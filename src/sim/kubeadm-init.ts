@@ -102,11 +102,12 @@ function storeToken(cluster: SimCluster, token: string, { document: { controlPla
 }
 
 function installAddons(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
-  const { images } = releaseNamed(parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '').kubernetesVersion ?? '');
+  const { kubernetesVersion = '', proxy } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
+  const { images } = releaseNamed(kubernetesVersion);
   const workload = (image: string): WorkloadFact => ({ ...WORKLOAD, images: [image] });
-  cluster.workloads = { ...cluster.workloads, 'kube-system/Deployment/coredns': workload(images.coredns), 'kube-system/DaemonSet/kube-proxy': workload(images['kube-proxy']) };
-  cluster.configMaps = {
-    ...cluster.configMaps,
-    ...foreignObjects({ 'kube-system/coredns': { Corefile: '.:53 {}\n' }, 'kube-system/kube-proxy': { 'config.conf': shared['KubeProxyConfiguration'] ?? '' } }),
-  };
+  cluster.workloads = { ...cluster.workloads, 'kube-system/Deployment/coredns': workload(images.coredns) };
+  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ 'kube-system/coredns': { Corefile: '.:53 {}\n' } }) };
+  if (proxy?.disabled === true) return;
+  cluster.workloads = { ...cluster.workloads, 'kube-system/DaemonSet/kube-proxy': workload(images['kube-proxy']) };
+  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ 'kube-system/kube-proxy': { 'config.conf': shared['KubeProxyConfiguration'] ?? '' } }) };
 }

@@ -21,6 +21,7 @@ const ABOVE = {
   name: 'Part of the name of the endpoint, api.NAME.kubewright.internal. It cannot change later.',
   network: 'Ranges that the network of the nodes does not use. They cannot change later. Each node gets a /24 of the pod range.',
   ssh: 'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
+  controlPlane: 'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
   nodes: 'The machines, in any order. Other nodes use these addresses.',
 };
 
@@ -49,13 +50,16 @@ const FURTHER: readonly (readonly [why: string, settings: object])[] = [
 /** The text of a cluster file with comments. It is not checked here, so the given values may be wrong. */
 export function clusterFileTemplate({ name, kubernetesVersion, podCIDR, serviceCIDR, user, identityFile, nodes }: ClusterFileChoices): string {
   const ssh = { user, ...(identityFile !== undefined && { identityFile }) };
-  const spec = { kubernetes: { version: kubernetesVersion }, network: { plugin: 'flannel', podCIDR, serviceCIDR }, ssh, nodes };
+  const hasWorkers = nodes.some(({ role }) => role === 'worker');
+  const network = { plugin: 'flannel', podCIDR, serviceCIDR };
+  const spec = { kubernetes: { version: kubernetesVersion }, network, ssh, ...(!hasWorkers && { controlPlane: { schedulable: true } }), nodes };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
   const document = new Document({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name }, spec }, { compat: 'yaml-1.1' });
   document.commentBefore = comment(ABOUT);
   above(document, ['metadata', 'name'], ABOVE.name);
   for (const key of ['network', 'ssh'] as const) above(document, ['spec', key], ABOVE[key]);
   above(document, ['spec', 'nodes'], [...FURTHER.map(([why, settings]) => `${why}\n${stringify(settings)}`), ABOVE.nodes].join('\n'));
+  if (!hasWorkers) above(document, ['spec', 'controlPlane'], ABOVE.controlPlane);
   flowNodes(document);
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
 }

@@ -82,7 +82,10 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'control-planes-many': [nodes(...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => controlPlane(number))).replace('nodes:', '¦nodes:')],
 
   'san-invalid': [clusterText({ spec: 'controlPlane: { certSANs: [k8s.example.com, ¦"https://k8s.example.com"] }' })],
-  'san-of-node': [clusterText({ spec: 'controlPlane: { certSANs: [¦10.0.0.11] }' }), clusterText({ spec: 'controlPlane: { certSANs: [¦cp-2] }' })],
+  'san-of-node': ['10.0.0.21', 'w-1'].map((san) => clusterText({ spec: `controlPlane: { certSANs: [¦${san}] }`, nodes: [controlPlane(1), worker('labels: {}')] })),
+  'san-of-control-plane': [clusterText({ spec: 'controlPlane: { certSANs: [¦10.0.0.11] }' }), clusterText({ spec: 'controlPlane: { certSANs: [¦cp-2] }' })],
+  'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
+  'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
 
   'flag-unknown': [
     flags('¦event-ttll: 2h'),
@@ -97,7 +100,8 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     flags('¦advertise-address: 10.0.0.11'),
     flags('¦bind-address: 10.0.0.11'),
     flags('event-ttl: 2h, ¦advertise_address: 10.0.0.11'),
-    flags('¦bind-address: 0.0.0.0', 'controllerManager'),
+    flags('¦bind-address: 10.0.0.99', 'controllerManager'),
+    flags('¦listen-metrics-urls: "http://127.0.0.1:2381,http://0.0.0.0:2381"', 'etcd'),
     flags('¦bind-address: 10.0.0.11', 'scheduler'),
     flags('¦listen-metrics-urls: "http://127.0.0.1:2381"', 'etcd'),
   ],
@@ -141,6 +145,8 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     kubelet('¦registerWithTaints: []'),
     kubeProxy('¦bindAddress: 10.0.0.11'),
     kubeProxy('¦hostnameOverride: cp-1'),
+    kubeProxy('¦metricsBindAddress: "10.0.0.99:10249"'),
+    kubeProxy('¦nodePortAddresses: [10.0.0.0/24, 10.0.1.7/32]'),
   ],
   'field-managed': [
     kubelet('¦staticPodPath: /etc/kubernetes/manifests'),

@@ -1,5 +1,5 @@
 interface ProblemCodeEntry {
-  readonly severity: 'error' | 'warning';
+  readonly severity: 'error' | 'warning' | 'notice';
   /** The problem in one sentence. The generated documentation contains it. */
   readonly meaning: string;
   readonly why: string;
@@ -11,6 +11,7 @@ interface ProblemCodeEntry {
 
 const error = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'error', meaning, why, fix });
 const warning = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'warning', meaning, why, fix });
+const notice = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'notice', meaning, why, fix });
 const form = (says: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'error', meaning: `a value ${says}`, why, fix, says });
 
 /** The only registry of problems in cluster files. The documentation is generated from it. */
@@ -108,10 +109,22 @@ export const problemCodes = {
     'a DNS name or an address, like k8s.example.com',
   ),
   'san-of-node': error(
-    'the name or address of one node is in the certificates of all',
-    'each API server already has its own name and address in its certificate, and the others must not have them',
-    'remove it',
+    'the name or address of a worker is in the certificates of the API servers',
+    'no API server runs there, and the certificates would keep the value after the worker has left',
+    'remove it. For a load balancer on that machine, write a DNS name',
   ),
+  'san-of-control-plane': notice(
+    'the name or address of a control plane is among the names for all certificates',
+    'kubeadm already puts it into the certificate of that control plane. kubewright keeps it out of the others',
+    'nothing, or remove it',
+  ),
+
+  'kube-proxy-needed': error(
+    'a cluster with flannel has no kube-proxy',
+    'flannel does not implement services, so no pod would reach DNS or the API',
+    'choose another mode, or a network plugin that replaces kube-proxy',
+  ),
+  'kube-proxy-config-unused': warning('settings of kube-proxy have no effect', 'they belong to another mode than spec.kubeProxy.mode', 'remove them, or change the mode'),
 
   'flag-name-invalid': error(
     'a flag is not in the usual spelling of Kubernetes',

@@ -8,7 +8,7 @@ import type { Position } from './yaml-document.ts';
 /** One problem in a cluster file: its place, its reason, and what to write instead. */
 export interface Problem {
   readonly code: ProblemCode;
-  readonly severity: 'error' | 'warning';
+  readonly severity: 'error' | 'warning' | 'notice';
   /** `spec.nodes[0].address`, or `(top)` for the whole text. */
   readonly path: string;
   readonly file: string;

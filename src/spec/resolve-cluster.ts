@@ -30,6 +30,7 @@ import { sharedSettings } from './shared-settings.ts';
 import { parseTaint } from './value-forms.ts';
 import type { LocatedDocument } from './yaml-document.ts';
 import { resolveMachines } from './resolve-machines.ts';
+import { withExposedMetrics } from './exposed-metrics.ts';
 
 const ENDPOINT_PORT = 7443;
 const DNS_INDEX = 10;
@@ -46,7 +47,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const ssh = resolveSsh(spec.ssh, absolute);
   const nodes = spec.nodes.map((entry, index) => resolveNode(entry, index, located)).sort((a, b) => compareStrings(a.name, b.name));
   return {
-    wide: resolveWide(file, located),
+    wide: resolveWide(withExposedMetrics(file), located),
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), { ...ssh, ...resolveNodeSsh(entry.ssh, absolute) }])),
     logins: resolveLogins(spec.registries, absolute),
@@ -87,13 +88,16 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       dnsDomain: constant('cluster.local'),
       dnsAddress: clusterScoped(addressInRange(network.serviceCIDR, DNS_INDEX)),
     },
-    certSANs: [...new Set(controlPlane.certSANs)].sort(compareStrings).map((san) => clusterScoped(san)),
+    certSANs: sharedSans(spec).map((san) => clusterScoped(san)),
     args: eachComponent((key) => {
       const args = componentArgs(controlPlane[key].extraArgs, located, ['spec', 'controlPlane', key, 'extraArgs']);
       return sharedArgs(CONTROL_PLANE_PROGRAMS[key], args).passed;
     }),
     kubeletConfig: sharedSettings(spec.kubelet.config),
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
+    ...(spec.kubeProxy.mode !== undefined && { kubeProxyMode: spec.kubeProxy.mode }),
+    ...(controlPlane.schedulable && { isSchedulable: true }),
+    ...(spec.monitoring.exposeMetrics && { exposesMetrics: true }),
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
     addons: Object.fromEntries(Object.entries(spec.addons).map(([key, { enabled }]) => [key, enabled])),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
@@ -104,6 +108,12 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...resolveMachines(spec),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
   };
+}
+
+/** kubeadm puts the name and the address of each control plane into its own certificate. They must not get into those of the others. */
+function sharedSans({ controlPlane, nodes }: ClusterFile['spec']): readonly string[] {
+  const ofNodes = new Set(nodes.flatMap(({ name, address }) => [name, address]));
+  return [...new Set(controlPlane.certSANs)].filter((san) => !ofNodes.has(san)).sort(compareStrings);
 }
 
 function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSchedule {

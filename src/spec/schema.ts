@@ -10,6 +10,7 @@ import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
 import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser, isVariableName } from './url-forms.ts';
 import { machinesSchema } from './machines-schema.ts';
+import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -115,6 +116,7 @@ const node = z.strictObject({
 
 const controlPlane = z.strictObject({
   certSANs: z.array(form('san-invalid', isCertSan)).default([]).describe('further names and addresses in the certificate of every API server'),
+  schedulable: z.boolean().default(false).describe('control planes also run applications, and serve load balancers. A cluster without workers needs it'),
   certificateRenewalDays: z
     .int()
     .min(LEAST_RENEWAL_DAYS, { error: 'renewal-days-invalid' })
@@ -125,6 +127,23 @@ const controlPlane = z.strictObject({
   controllerManager: component.prefault({}).describe('cluster scope: flags of every controller manager'),
   scheduler: component.prefault({}).describe('cluster scope: flags of every scheduler'),
   etcd: component.prefault({}).describe('cluster scope: flags of every etcd member'),
+});
+
+const kubeProxy = z.strictObject({
+  mode: z
+    .enum(kubeProxyModes)
+    .optional()
+    .describe('how kube-proxy implements services. The default is iptables. With none, your network plugin must replace kube-proxy. A change drains one node after another'),
+  config: configuration('fields of KubeProxyConfiguration, which all nodes share'),
+});
+
+const monitoring = z.strictObject({
+  exposeMetrics: z
+    .boolean()
+    .default(false)
+    .describe(
+      'serve the metrics of the scheduler, the controller manager, etcd and kube-proxy on all addresses of the nodes. The ports of etcd (2381) and kube-proxy (10249) answer without a login',
+    ),
 });
 
 const proxy = z.strictObject({
@@ -222,7 +241,8 @@ const spec = z.strictObject({
       'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
     ),
   kubelet: z.strictObject({ config: configuration('fields of KubeletConfiguration for every node') }).prefault({}),
-  kubeProxy: z.strictObject({ config: configuration('fields of KubeProxyConfiguration, which all nodes share') }).prefault({}),
+  kubeProxy: kubeProxy.prefault({}),
+  monitoring: monitoring.prefault({}),
   proxy: proxy.optional().describe('HTTP proxy for the container runtime and the kubelet of every node'),
   backup: backup.optional().describe('every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without it, there are none'),
   distribution: distribution.prefault({}),

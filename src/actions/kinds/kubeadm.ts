@@ -34,6 +34,8 @@ export interface KubeadmInitAction {
   readonly kind: 'kubeadm-init';
   readonly node: string;
   readonly config: Content;
+  /** The configuration disables kube-proxy. */
+  readonly lacksKubeProxy?: true;
 }
 
 /** `kubeadm join` with this configuration: the node is a member of the cluster. */
@@ -116,17 +118,22 @@ function withoutPodsOfNewNode(workloads: ClusterFacts['workloads']): ClusterFact
 
 const workload = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };
 
+type OfKubeProxy = Pick<ClusterFacts, 'configMaps' | 'workloads'>;
+const WITH_KUBE_PROXY: OfKubeProxy = { configMaps: { 'kube-system/kube-proxy': {} }, workloads: { 'kube-system/DaemonSet/kube-proxy': workload } };
+const WITHOUT_KUBE_PROXY: OfKubeProxy = { configMaps: {}, workloads: {} };
+
 /** The cluster that init creates, with the facts that later steps read. */
-function initialCluster(node: string): ClusterFacts {
+function initialCluster({ node, lacksKubeProxy }: KubeadmInitAction): ClusterFacts {
+  const ofProxy = lacksKubeProxy === true ? WITHOUT_KUBE_PROXY : WITH_KUBE_PROXY;
   const empty: ClusterFacts = {
     via: toHostId(node),
     uid: STARTED_LATER,
     version: STARTED_LATER,
     nodes: {},
-    configMaps: { 'kube-public/cluster-info': {}, 'kube-system/coredns': {}, 'kube-system/kube-proxy': {}, 'kube-system/kubeadm-config': {} },
+    configMaps: { 'kube-public/cluster-info': {}, 'kube-system/coredns': {}, 'kube-system/kubeadm-config': {}, ...ofProxy.configMaps },
     apiEndpoints: [],
     etcdMembers: known([]),
-    workloads: { 'kube-system/DaemonSet/kube-proxy': workload, 'kube-system/Deployment/coredns': workload },
+    workloads: { ...ofProxy.workloads, 'kube-system/Deployment/coredns': workload },
     bootstrapTokens: [{ id: STARTED_LATER, description: TOKEN_DESCRIPTION }],
   };
   return joinedCluster(empty, node, 'control-plane');
@@ -141,9 +148,9 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
   script: ({ config }) => kubeadmScript('init', config),
-  predict: ({ node }, view) => {
+  predict: (action, view) => {
     const { host } = withHost(view, (facts) => joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'));
-    return { host, cluster: known(initialCluster(node)) };
+    return { host, cluster: known(initialCluster(action)) };
   },
 };
 

@@ -69,6 +69,11 @@ it('says each action in words', () => {
     delete the Node object of cp-2
     move the pods of w-1 to other nodes
     restart the kubelet of w-1, which then registers the node again
+    let cp-1 run applications
+    mark all nodes for the kube-proxy mode nftables
+    replace the pod of kube-proxy on w-1
+    wait for the rules of kube-proxy in the mode nftables, and remove those of other modes
+    record that w-1 has the new mode of kube-proxy
     wait until the pods of the network run on w-1
     record machines that stay as they are: w-1
     let the pods and volumes of w-1, which is down, start elsewhere
@@ -204,6 +209,14 @@ it('shows of each action what it runs, restarts and writes', () => {
     node-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete node cp-2 --ignore-not-found
     node-drained | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache drain w-1 --ignore-daemonsets --delete-emptydir-data --timeout=600s
     node-registered | systemctl restart kubelet.service | restarts kubelet.service, after the pods of the deleted Node object have ended
+    control-plane-schedulable | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node cp-1 --overwrite kubewright.dev/schedulable=true
+    kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node cp-1 --overwrite node.kubernetes.io/exclude-from-external-load-balancers-
+    taints=$(kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get node cp-1 -o 'jsonpath={range .spec.taints[*]} {.key}:{.effect} {end}')
+    case $taints in *" node-role.kubernetes.io/control-plane:NoSchedule "*) kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node cp-1 --overwrite node-role.kubernetes.io/control-plane:NoSchedule- ;; esac
+    kube-proxy-due | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate nodes --all --overwrite kubewright.dev/kube-proxy-due=nftables
+    kube-proxy-replaced | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete pods --selector k8s-app=kube-proxy --field-selector spec.nodeName=w-1 --timeout=$((120 * \${KW_FACTOR:-1}))s | restarts kube-proxy on w-1
+    kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
+    kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
     node-out-of-service | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute

@@ -7,6 +7,7 @@ import type { Content, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
+import { kubeProxyModes } from '../../model/kube-proxy-mode.ts';
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */
 export const hostileWords = ["it's", '"', '$(touch /x)', '`x`', '${HOME}', ';true', '&', '|x', '>y', '*', '~', '\\', '-rf', '#', '!', 'a b', 'ä€', '%s%n', '', "'\\''"];
@@ -159,6 +160,11 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     },
     { requiredKeys: ['archive', 'blob', 'images'] },
   ),
+  'control-plane-schedulable': fc.record({ node, isSchedulable: fc.boolean() }),
+  'kube-proxy-due': fc.record({ mode: fc.constantFrom(...kubeProxyModes) }),
+  'kube-proxy-replaced': fc.record({ node }),
+  'kube-proxy-rules': fc.record({ mode: fc.constantFrom(...kubeProxyModes), image: word }),
+  'kube-proxy-switched': fc.record({ node }),
   'kubeadm-addon': fc.record({ addon: fc.constantFrom('coredns', 'kube-proxy'), config: content }),
   'kubeadm-init': fc.record({ node, config: content }),
   'kubeadm-join': fc.record({ node, role: fc.constantFrom('control-plane', 'worker'), config: content, firstImages: fc.array(word, { maxLength: 2 }) }),

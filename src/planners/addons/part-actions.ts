@@ -12,6 +12,7 @@ import type { Planned } from '../../plan/plan.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { objectsAction } from './objects-action.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 
 const CLEANUP_SECONDS = 180;
 
@@ -42,6 +43,6 @@ export function removePart(planning: Planning, addon: Addon, context: PartContex
 /** The workloads that a run waits for at its end, those of the network first. kube-proxy counts only if the run may change it. */
 export function awaitedWorkloads({ parts, defaults }: Planning, { isUpgrade }: { readonly isUpgrade: boolean }): readonly string[] {
   const isProxyKept = !isUpgrade && !defaults.has('kube-proxy-cpu-request');
-  const all = listsOf(parts).workloads.filter(({ name }) => !(isProxyKept && name === mainWorkloadOf(parts.kubeProxy)));
+  const all = listsOf(parts).workloads.filter(({ name }) => !(isProxyKept && name === KUBEADM_ADDONS['kube-proxy'].workload));
   return [...all.filter(({ isOfNetwork }) => isOfNetwork === true), ...all.filter(({ isOfNetwork }) => isOfNetwork !== true)].map(({ name }) => name);
 }

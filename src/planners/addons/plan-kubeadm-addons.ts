@@ -7,6 +7,7 @@ import { clusterConfiguration, kubeProxyConfiguration, sharedPhaseConfiguration 
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 
 /** CoreDNS as kubeadm creates it. The goal is met unless somebody has deleted a part of it. */
 export function coreDnsGoal({ wide, defaults, board }: Planning): Planned<Action> {
@@ -14,9 +15,10 @@ export function coreDnsGoal({ wide, defaults, board }: Planning): Planned<Action
   return goal({ kind: 'kubeadm-addon', addon: 'coredns', config });
 }
 
-/** Drafts kube-proxy if somebody has deleted it. */
+/** Drafts kube-proxy if somebody has deleted it, or if the file had the mode `none` before. */
 export function planKubeProxy({ wide, defaults, parts, board }: Planning, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
-  if (parts.kubeProxy.owner === 'user') return undefined;
+  if (wide.kubeProxyMode === 'none') return undefined;
+  if (parts.kubeProxy.owner === 'user' && board.read(undefined, configuredModeKey) !== 'none') return undefined;
   const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
   return board.add({
     id: 'cluster/kube-proxy',

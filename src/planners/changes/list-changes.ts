@@ -14,6 +14,8 @@ import { nodeSettingChanges, sharedFlagChanges, shownSetting } from './component
 import type { Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { versionChange } from './version-change.ts';
+import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
+import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: { readonly isRunning: boolean }): readonly Change[] {
@@ -25,6 +27,7 @@ export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: 
     ...(applied === undefined ? [] : settingChanges(cluster.wide, applied)),
     ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board)),
     ...defaultsChange(cluster.wide, board),
+    ...kubeProxyModeChange(cluster.wide, board),
     ...nodeChanges(cluster, board),
     ...addonChanges(cluster.wide, board),
     ...nodeSettingChanges(cluster, board),
@@ -79,6 +82,11 @@ function pluginChange({ network: { plugin } }: ClusterWide, found: string | unde
   if (found === undefined || found === plugin) return [];
   const why = `the file has ${plugin}, but the cluster was created with ${found}. The network plugin of a running cluster cannot change`;
   return [setting('spec.network.plugin', plugin, found, why)];
+}
+
+function kubeProxyModeChange(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+  const [wanted, found] = [kubeProxyModeOf(wide), board.read(undefined, configuredModeKey)];
+  return found === undefined || found === wanted ? [] : [setting('spec.kubeProxy.mode', wanted, found)];
 }
 
 function fieldChanges(under: string, settings: SharedSettings, applied: Readonly<Record<string, unknown>>): readonly ClusterChange[] {

@@ -34,6 +34,7 @@ export function clusterConfiguration(wide: ClusterWide, defaults: Features): Sha
     encryptionAlgorithm: 'RSA-2048',
     etcd: { local: { dataDir: constant(ETCD_DATA), ...(flags('etcd').length > 0 && extraArgs(flags('etcd'))) } },
     imageRepository: 'registry.k8s.io',
+    ...(wide.kubeProxyMode === 'none' && { proxy: sharedDocument({ disabled: true }) }),
   });
 }
 
@@ -92,7 +93,8 @@ export function kubeProxyConfiguration(wide: ClusterWide, { leaveAlone }: Conntr
     bindAddress: '0.0.0.0',
     clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf' },
     clusterCIDR: wide.network.podCIDR,
-    mode: 'iptables',
+    // kubeadm ignores this document if kube-proxy is disabled.
+    mode: wide.kubeProxyMode === 'none' ? 'iptables' : (wide.kubeProxyMode ?? 'iptables'),
   });
   const settings = settingsTree(wide.kubeProxyConfig) as SharedDocument & { readonly conntrack?: SharedDocument };
   const limits = sharedDocument({ maxPerCore: 0, min: 0 });

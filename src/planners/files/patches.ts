@@ -48,12 +48,12 @@ function derivedSettings({ platform }: HostTraits): readonly (readonly [setting:
 }
 
 /** The node's kubeadm patches. They give components the settings of a single node (kubeadm page "Customizing components with the kubeadm API", patches). */
-export function patchFiles({ node }: NodeContext, facts: HostTraits): readonly NodeFile[] {
+export function patchFiles({ node, wide }: NodeContext, facts: HostTraits): readonly NodeFile[] {
   const args = node.args.openFor(node.name);
   const patched = controlPlaneComponents.filter((component) => args[component].length > 0);
   return [
     { path: KUBELET_PATCH, mode: '600', text: kubeletPatch(node.kubeletConfig.openFor(node.name), facts) },
-    ...patched.map((component) => ({ path: componentPatch(component), mode: '600', text: nodeText(podPatch(component, args[component])) })),
+    ...patched.map((component) => ({ path: componentPatch(component), mode: '600', text: nodeText(podPatch(component, args[component], wide.args[component])) })),
   ];
 }
 
@@ -89,21 +89,27 @@ interface JsonPatch {
 }
 
 /** JSON patches add flags to the command, but a strategic merge would replace all of it. If a flag is given twice, the last one counts. */
-function podPatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[]): readonly JsonPatch[] {
-  return [...args.map(({ name, value }): JsonPatch => ({ op: 'add', path: COMMAND_END, value: `--${name}=${value}` })), ...probePatch(component, args)];
+function podPatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[], shared: readonly ComponentArg<string>[]): readonly JsonPatch[] {
+  return [...args.map(({ name, value }): JsonPatch => ({ op: 'add', path: COMMAND_END, value: `--${name}=${value}` })), ...probePatch(component, args, shared)];
 }
 
 /** The address at which a component with these flags answers health checks. */
 export function probeHost(command: readonly string[]): string {
-  return answersAt(command.findLast((word) => word.startsWith('--bind-address='))?.slice('--bind-address='.length));
+  return answersAt(boundAddress(command));
+}
+
+export function boundAddress(command: readonly string[]): string | undefined {
+  return command.findLast((word) => word.startsWith('--bind-address='))?.slice('--bind-address='.length);
 }
 
 /**
  * kubeadm makes the kubelet check these two on loopback, even if a patch changes their address (kubeadm util/staticpod, GetControllerManagerProbeAddress). Without this patch, the
  * kubelet would kill a component that serves only on another address again and again.
  */
-function probePatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[]): readonly JsonPatch[] {
+function probePatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[], shared: readonly ComponentArg<string>[]): readonly JsonPatch[] {
   const address = probeHost(args.map(({ name, value }) => `--${name}=${value}`));
-  if (address === answersAt()) return [];
-  return (LOOPBACK_PROBES[component] ?? []).map((probe) => ({ op: 'replace', path: `/spec/containers/0/${probe}/httpGet/host`, value: address }));
+  // For a shared wildcard, kubeadm writes no host that could be replaced.
+  const hasHost = shared.every(({ name }) => name !== 'bind-address');
+  if (hasHost && address === answersAt()) return [];
+  return (LOOPBACK_PROBES[component] ?? []).map((probe) => ({ op: hasHost ? 'replace' : 'add', path: `/spec/containers/0/${probe}/httpGet/host`, value: address }));
 }

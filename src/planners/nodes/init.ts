@@ -56,7 +56,12 @@ export function planInit(planning: Planning, context: NodeContext, hosts: readon
     needs: after(images, clean, token),
     actions: [
       ...beforeInit(planning, context),
-      goal({ kind: 'kubeadm-init', node: node.name, config: initContent(planning, context, traits, hosts) }),
+      goal({
+        kind: 'kubeadm-init',
+        node: node.name,
+        config: initContent(planning, context, traits, hosts),
+        ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
+      }),
       goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
       ...modeActions(node.role, planning.defaults),
     ],

@@ -13,6 +13,10 @@ import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { documentChange } from './plan-shared-document.ts';
+import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
+import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
+import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
+import type { SharedDocument } from '../../model/scope.ts';
 
 const SETTINGS_STEP = 'cluster/kube-proxy-settings';
 
@@ -31,8 +35,8 @@ const notReadyKey = clusterKey(
 /** Drafts the settings of kube-proxy and the restart of its pods, one after another. */
 export function planKubeProxySettings(planning: Planning, needs: readonly DraftNeed[]): void {
   const { board, wide } = planning;
-  const document = kubeProxyConfiguration(wide, { leaveAlone: leavesConntrackAlone(planning) ? constant(true) : constant(false), why: '' });
-  const change = documentChange(planning, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros });
+  if (wide.kubeProxyMode === 'none' || isSwitching(planning)) return;
+  const { document, change } = kubeProxyChange(planning);
   if (change === undefined && board.read(undefined, restartDueKey) !== true) return;
   const away = board.read(undefined, notReadyKey) ?? [];
   if (away.length > 0) {
@@ -48,6 +52,18 @@ export function planKubeProxySettings(planning: Planning, needs: readonly DraftN
     needs,
     actions: [...(change === undefined ? [] : [goal({ ...change, restartDue: { workload: KUBE_PROXY_WORKLOAD, digest } })]), ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest)],
   });
+}
+
+/** The configuration that follows from the file, and the action that writes it. There is no action if the cluster has it already. */
+export function kubeProxyChange(planning: Planning): { readonly document: SharedDocument; readonly change: SharedEntryAction | undefined } {
+  const document = kubeProxyConfiguration(planning.wide, { leaveAlone: leavesConntrackAlone(planning) ? constant(true) : constant(false), why: '' });
+  return { document, change: documentChange(planning, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros }) };
+}
+
+/** Whether the mode changes, or an earlier run has not finished that. The pods must then not restart without a drain. */
+export function isSwitching({ board, wide }: Planning): boolean {
+  const found = board.read(undefined, configuredModeKey);
+  return (found !== undefined && found !== kubeProxyModeOf(wide)) || (board.read(undefined, switchDueKey) ?? []).length > 0;
 }
 
 /** This was decided for the kernels of all nodes when the cluster was created. */

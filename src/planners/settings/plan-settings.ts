@@ -58,7 +58,7 @@ export function planSettings(planning: Planning, contexts: readonly NodeContext[
   const ofKubelets = { name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros };
   const shared = [
     // During an upgrade, kubeadm changes its configuration with the first control plane.
-    hasOtherVersion(planning) ? undefined : planDocument(planning, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components)] }),
+    hasOtherVersion(planning) ? undefined : planDocument(planning, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components, kubeProxy)] }),
     planDocument(planning, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
   ];
   planKubeProxySettings(planning, [...api, ...after(...kubelets.last, kubeProxy)]);

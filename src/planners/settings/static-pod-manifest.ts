@@ -2,10 +2,11 @@ import type { ControlPlaneComponent } from '../../model/control-plane-components
 import { isFields, isListOf, readYaml } from '../changes/read-yaml.ts';
 import { EXTRA_VOLUMES } from '../documents/default-flags.ts';
 import type { ExtraVolume } from '../documents/default-flags.ts';
-import { LOOPBACK_PROBES, probeHost } from '../files/patches.ts';
+import { LOOPBACK_PROBES, boundAddress, probeHost } from '../files/patches.ts';
 import { withValue } from '../repair/yaml-edit.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { inFoundOrder, isSameCommand } from './static-pod-command.ts';
+import { isWildcard } from '../../model/wildcards.ts';
 
 const CONTAINER = 'spec.containers.0';
 
@@ -45,9 +46,7 @@ export function changedManifest(text: string, { component, command, volumes }: W
   const host = probeHost(command);
   const edits: readonly Edit[] = [
     ...(isSameCommand(container.command, command) ? [] : [[`${CONTAINER}.command`, inFoundOrder(container.command, command)] as const]),
-    ...(LOOPBACK_PROBES[component] ?? [])
-      .filter((probe) => hostOf(container[probe]) !== undefined && hostOf(container[probe]) !== host)
-      .map((probe) => [`${CONTAINER}.${probe}.httpGet.host`, host] as const),
+    ...(LOOPBACK_PROBES[component] ?? []).filter((probe) => missesComponent(container[probe], command)).map((probe) => [`${CONTAINER}.${probe}.httpGet.host`, host] as const),
     ...(component === 'apiServer' ? volumeEdits(text, container, volumes) : []),
   ];
   return edits.length === 0 ? undefined : edits.reduce<string | undefined>((now, [path, value]) => now && withValue(now, path, value), text);
@@ -68,6 +67,9 @@ function listEdit(path: string, found: unknown, own: readonly { readonly name: s
   return canonicalJson(wanted) === canonicalJson(now) ? [] : [[path, wanted]];
 }
 
-function hostOf(probe: unknown): unknown {
-  return isFields(probe) && isFields(probe['httpGet']) ? probe['httpGet']['host'] : undefined;
+/** For a wildcard in the shared flags, kubeadm writes probes without a host. The kubelet then asks the node's address, which answers only while the wildcard stays. */
+function missesComponent(probe: unknown, command: readonly string[]): boolean {
+  if (!isFields(probe) || !isFields(probe['httpGet'])) return false;
+  const host = probe['httpGet']['host'];
+  return host === undefined ? !isWildcard(boundAddress(command)) : host !== probeHost(command);
 }

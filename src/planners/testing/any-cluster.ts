@@ -33,6 +33,9 @@ export interface ClusterEntry {
   readonly scheduler?: ComponentEntry;
   readonly etcd?: ComponentEntry;
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
+  readonly kubeProxyMode?: string;
+  readonly schedulable?: boolean;
+  readonly exposeMetrics?: boolean;
   readonly kubelet: Readonly<Record<string, unknown>>;
   readonly metricsServer: boolean;
   readonly machines?: Readonly<Record<string, unknown>>;
@@ -110,10 +113,11 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
     spec: {
       kubernetes: { version },
       network: { plugin, podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
-      controlPlane: { certSANs, apiServer: { extraArgs }, controllerManager, scheduler, etcd },
+      controlPlane: { certSANs, schedulable: entry.schedulable, apiServer: { extraArgs }, controllerManager, scheduler, etcd },
       podSecurity,
       kubelet: { config: kubelet },
-      kubeProxy: { config: kubeProxy },
+      kubeProxy: { mode: entry.kubeProxyMode, config: kubeProxy },
+      monitoring: { exposeMetrics: entry.exposeMetrics },
       ...(proxy !== undefined && { proxy }),
       registries,
       machines: entry.machines,

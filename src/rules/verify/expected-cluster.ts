@@ -1,5 +1,6 @@
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
+import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 
 /** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
 export interface ExpectedNode {
@@ -21,6 +22,10 @@ export interface ExpectedCluster {
   readonly snapshotsEveryHours?: number;
   /** Where control planes upload their snapshots. */
   readonly uploadsTo?: string;
+  /** Absent if the file names none. */
+  readonly kubeProxyMode?: KubeProxyMode;
+  readonly isSchedulable?: true;
+  readonly exposesMetrics?: true;
 }
 
 export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
@@ -33,6 +38,9 @@ export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
     }),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
+    ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),
+    ...(wide.isSchedulable === true && { isSchedulable: true }),
+    ...(wide.exposesMetrics === true && { exposesMetrics: true }),
   };
 }
 

@@ -59,5 +59,7 @@ export const sharedConfig: VerifyRule = defineRule({
   why: 'every node that joins or is upgraded uses that value as its own. It then advertises or uses the address or name of another node',
   fix: 'remove the value from the ConfigMap. Then check whether nodes that joined since have taken it over',
   judge: ({ snapshot, expected }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'shared ConfigMaps' }, ({ configMaps }) => SHARED.flatMap((name) => judgeConfigMap(name, configMaps[name], expected))),
+    judgeSeen(snapshot.cluster, { what: 'shared ConfigMaps' }, ({ configMaps }) =>
+      SHARED.filter((name) => name !== 'kube-system/kube-proxy' || expected.kubeProxyMode !== 'none').flatMap((name) => judgeConfigMap(name, configMaps[name], expected)),
+    ),
 });

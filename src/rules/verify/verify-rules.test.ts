@@ -10,8 +10,9 @@ import { identityCases } from '../testing/identity-cases.ts';
 import { podViewCases } from '../testing/pod-view-cases.ts';
 import type { VerifyInput } from './verify-input.ts';
 import { identityFindings, identityProbes, identityRules, verifyFindings, verifyProbes, verifyRules } from './verify-rules.ts';
+import { settingCases } from '../testing/setting-cases.ts';
 
-const cases = [...identityCases, ...clusterCases, ...podViewCases];
+const cases = [...identityCases, ...clusterCases, ...podViewCases, ...settingCases];
 const healthyKubeProxy = { annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] };
 const nothing = { findings: [], unknown: [] };
 const lost = unknown('nobody answered');
@@ -67,7 +68,13 @@ describe('one broken thing', () => {
 });
 
 describe('what could not be seen', () => {
-  const blind: VerifyInput = { ...healthyInput, snapshot: { hosts: {}, cluster: lost }, reach: {}, podView: lost };
+  const blind: VerifyInput = {
+    ...healthyInput,
+    expected: { ...healthyExpected, isSchedulable: true, exposesMetrics: true },
+    snapshot: { hosts: {}, cluster: lost },
+    reach: {},
+    podView: lost,
+  };
 
   it.each(verifyRules.filter(({ code }) => code !== 'api-not-ready').map((rule) => [rule.code, rule] as const))('is never a pass: %s', (_, rule) => {
     const { findings, unknown: unseen } = rule.check(blind);

@@ -16,6 +16,9 @@ import { etcdMemberIdentity } from './etcd-member-identity.ts';
 import { etcdSpace } from './etcd-space.ts';
 import type { IdentityRule } from './identity-rule.ts';
 import { kubeconfigServer } from './kubeconfig-server.ts';
+import { controlPlaneTainted } from './control-plane-tainted.ts';
+import { kubeProxyMode } from './kube-proxy-mode.ts';
+import { metricsNotExposed } from './metrics-not-exposed.ts';
 import { kubeletCertificate } from './kubelet-certificate.ts';
 import { kubeletLogin } from './kubelet-login.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -74,6 +77,9 @@ export const verifyRules: readonly VerifyRule[] = [
   proxyUpstreams,
   replicasSpread,
   networkPolicies,
+  kubeProxyMode,
+  controlPlaneTainted,
+  metricsNotExposed,
   podDns,
   podService,
   podNetwork,

@@ -13,6 +13,7 @@ import { checkProxy } from './proxy.ts';
 import { checkSecrets } from './secrets.ts';
 import { checkVersion } from './version.ts';
 import { checkNodeNetworks } from './machines.ts';
+import { checkKubeProxy } from './kube-proxy.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -31,6 +32,7 @@ export const allChecks: readonly Check[] = [
   checkNodeAddresses,
   checkConfigurationFields,
   checkCertSans,
+  checkKubeProxy,
   checkComponentsOnWorkers,
   checkLabelsAndTaints,
   checkNodeNetworks,

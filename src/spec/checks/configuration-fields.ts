@@ -1,5 +1,5 @@
 import type { FieldType } from '../../model/field-type.ts';
-import { classifyField } from '../../model/flag-table.ts';
+import { classifyField, withValue } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
@@ -27,7 +27,7 @@ function oneField(path: readonly string[], value: unknown, placed: Fields): read
   const type = Object.hasOwn(types, field) ? types[field] : undefined;
   const place: DocumentPath = [...placed.under, ...path];
   if (type === undefined) return [unknownField(path, place, placed)];
-  const misplaced = scopeFinding(field, place, placed);
+  const misplaced = scopeFinding({ field, value }, place, placed);
   if (misplaced !== undefined) return [misplaced];
   if (!TYPES[type].holds(value))
     return [{ code: 'field-type', path: place, message: `${placed.kind} field ${field} is ${shown(value)}, not ${TYPES[type].words}`, fix: `write ${TYPES[type].words}` }];
@@ -35,8 +35,8 @@ function oneField(path: readonly string[], value: unknown, placed: Fields): read
 }
 
 /** A node may replace a setting of the cluster, because kubelets may have different settings. */
-function scopeFinding(field: string, path: DocumentPath, { kind, place }: PlacedFields): SpecFinding | undefined {
-  const { scope, reason, instead, setFrom, isFixed } = classifyField(kind, field);
+function scopeFinding({ field, value }: { readonly field: string; readonly value: unknown }, path: DocumentPath, { kind, place }: PlacedFields): SpecFinding | undefined {
+  const { scope, reason, instead, setFrom, isFixed } = withValue(classifyField(kind, field), value);
   const words = { path, at: 'key', why: reason, ...(instead !== undefined && { fix: instead }) } as const;
   if (scope === 'managed') return { ...words, code: 'field-managed', message: `kubewright sets the field ${field} of ${kind} itself` };
   if (scope === 'cluster') return undefined;

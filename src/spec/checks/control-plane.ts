@@ -3,12 +3,15 @@ import type { SpecFinding } from '../problem.ts';
 import type { Check } from './check.ts';
 import { nodeWords, placedNodes } from './check.ts';
 
-/** All control planes share these certificate names, so names and addresses of single nodes may not be there. */
+/** All control planes share these certificate names. Those of a control plane are accepted, because its own certificate has them anyway. */
 export const checkCertSans: Check = (file) => {
-  const own = new Set(placedNodes(file).flatMap(({ node }) => [node.name, node.address]));
+  const owners = new Map(placedNodes(file).flatMap((placed) => [placed.node.name, placed.node.address].map((value) => [value, placed] as const)));
   return (file.spec?.controlPlane?.certSANs ?? []).flatMap((san, index): readonly SpecFinding[] => {
-    if (san === undefined || !own.has(san)) return [];
-    return [{ code: 'san-of-node', path: ['spec', 'controlPlane', 'certSANs', index], message: `${san} is the name or address of one node` }];
+    const owner = san === undefined ? undefined : owners.get(san);
+    if (owner === undefined) return [];
+    const path = ['spec', 'controlPlane', 'certSANs', index];
+    if (owner.node.role === 'control-plane') return [{ code: 'san-of-control-plane', path, message: `${san} will be only in the certificate of ${nodeWords(owner)}` }];
+    return [{ code: 'san-of-node', path, message: `${san} is the name or address of one node` }];
   });
 };
 

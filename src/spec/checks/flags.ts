@@ -1,6 +1,6 @@
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { Classification, ClassifiedComponent } from '../../model/flag-table.ts';
-import { classifyFlag, flagName } from '../../model/flag-table.ts';
+import { classifyFlag, flagName, withValue } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
@@ -25,7 +25,7 @@ function oneFlag({ name, value }: { readonly name: string; readonly value: unkno
   const classification = classifyFlag(program, name);
   const stranger = unknownFlag({ program, name: classification.name, path }, context);
   if (stranger !== undefined && FLAG_NAME.test(name)) return [stranger];
-  const scope = scopeFinding(classification, path, placed);
+  const scope = scopeFinding(placed.place.scope === 'cluster' ? withValue(classification, value) : classification, path, placed);
   const values = (Array.isArray(value) ? value : [value]).map(String);
   return [...nameFinding(name, path), ...(scope ? [scope] : valueFindings(classification, values, path))];
 }
@@ -77,13 +77,13 @@ function scopeFinding({ name, scope, reason, instead, setFrom, isFixed }: Classi
   return undefined;
 }
 
-function valueFindings({ name, names, reason, mustHold }: Classification, values: readonly string[], path: DocumentPath): readonly SpecFinding[] {
+function valueFindings({ name, names, reason, mustHold, fitsAll }: Classification, values: readonly string[], path: DocumentPath): readonly SpecFinding[] {
   const broken: readonly SpecFinding[] = values.some((value) => CONTROL.test(value))
     ? [{ code: 'flag-value-invalid', path, message: `the value of --${name} is not a single printable line` }]
     : [];
   const isFile = names === 'file' && values.some((value) => value !== STANDARD_OUTPUT);
   const files: readonly SpecFinding[] = isFile ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}` }] : [];
-  const lacks = mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold));
+  const lacks = mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold) || fitsAll?.(value) === true);
   return [
     ...broken,
     ...files,

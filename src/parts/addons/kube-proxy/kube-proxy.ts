@@ -1,6 +1,8 @@
 import { sharedDocument } from '../../../model/scope.ts';
 import { objectRefs } from '../../object-refs.ts';
 import type { AppliedPart } from '../../part.ts';
+import type { KubeProxyMode } from '../../../model/kube-proxy-mode.ts';
+import type { Owner } from '../../../model/part-lists.ts';
 
 /**
  * kubeadm's kube-proxy requests no processor time, so on a busy node it gets almost none. Its rules then still lead to pods that have ended, such as the replica of CoreDNS that
@@ -30,4 +32,18 @@ export const kubeProxy: AppliedPart = {
 };
 
 /** The user's own network plugin may replace kube-proxy, so the user decides about it after kubeadm has created it. */
-export const usersKubeProxy: AppliedPart = { ...kubeProxy, owner: 'user', documents: () => [] };
+const usersKubeProxy: AppliedPart = { ...kubeProxy, owner: 'user', documents: () => [] };
+
+const BY_MODE: Readonly<Record<KubeProxyMode, AppliedPart>> = {
+  iptables: kubeProxy,
+  nftables: { ...kubeProxy, kernelFeatures: { nf_tables: 'kube-proxy in the mode nftables' } },
+  // kube-proxy loads these modules itself.
+  ipvs: { ...kubeProxy, kernelFeatures: Object.fromEntries(['dummy', 'ip_set', 'ip_vs', 'xt_set'].map((name) => [name, 'kube-proxy in the mode ipvs'])) },
+  none: { name: kubeProxy.name, owner: 'user', title: kubeProxy.title, documents: () => [] },
+};
+
+/** `mode` is undefined if the cluster file names none. */
+export function kubeProxyFor(mode: KubeProxyMode | undefined, networkOwner: Owner): AppliedPart {
+  if (mode !== undefined) return BY_MODE[mode];
+  return networkOwner === 'user' ? usersKubeProxy : kubeProxy;
+}

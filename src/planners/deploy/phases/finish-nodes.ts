@@ -1,6 +1,6 @@
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
-import { after, byNode } from '../../board/step-handle.ts';
+import { after, byNode, isPlanned } from '../../board/step-handle.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../removal/moving-control-planes.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
@@ -9,13 +9,18 @@ import type { Planning } from '../planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { arrivalsOf, proxiesOf } from '../milestones.ts';
+import { planSchedulable } from '../../nodes/plan-schedulable.ts';
 
 type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 
 /** Drafts the labels and taints of a node, once it has its Node object. */
 export function planLabels(planning: Planning, context: NodeContext, { api, repairs, joins, proofs }: Joined): SomeStep {
   const { name } = context.node;
-  return planNodeSettings(planning, context, [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))]);
+  const needs = [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))];
+  const settings = planNodeSettings(planning, context, needs);
+  // The taints of the file come first, or pods could get there in between.
+  const schedulable = planSchedulable(planning, context, [...needs, ...after(settings)]);
+  return isPlanned(schedulable) ? schedulable : settings;
 }
 
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
