@@ -41,7 +41,13 @@ function pullShell(image: ImageRef): readonly string[] {
 }
 
 /**
- * On a new node, an image is unpacked during the join or when the first pod needs it. On others, all images are unpacked now, so that no component waits for that when it
+ * The kubelet gives up a new container after two minutes, and containerd then unpacks its image from the start. On a machine that needs this long for the import, pods that
+ * unpack side by side would never start.
+ */
+const SLOW_IMPORT_SECONDS = 20;
+
+/**
+ * On a new node that is not slow, an image is unpacked during the join or when the first pod needs it. On others, all images are unpacked now, so that no component waits for that when it
  * restarts. So are the images of a control plane, because control planes join one after another. The archive is as large as all images together, and the host no longer needs it.
  */
 function importShell({ archive: name, blob, images, copies = [] }: ImagesAction): string {
@@ -49,8 +55,13 @@ function importShell({ archive: name, blob, images, copies = [] }: ImagesAction)
   const isNeededAtOnce = name === 'images-control-plane';
   const originals = images.flatMap((image) => copies.filter((copy) => copy.name === image.name).map((copy) => originalLabel(copy.digest, image.digest)));
   const labels = [PINNED, ...originals].flatMap((label) => ['--label', label]);
+  const digests = new Set(images.map((image) => (copies.find((copy) => copy.name === image.name) ?? image).digest));
   return `unpack=${isNeededAtOnce ? '' : '; systemctl is-active -q kubelet.service || unpack=--no-unpack'}
+began=$(date +%s)
 ${command(...CTR, 'import', '--local', ...labels)} $unpack ${quote(archive)} > /dev/null
+if [ -n "$unpack" ] && [ $(($(date +%s) - began)) -ge ${SLOW_IMPORT_SECONDS} ]; then
+  for digest in ${[...digests].map(quote).join(' ')}; do ctr -n k8s.io snapshots unpack "$digest" > /dev/null; done
+fi
 ${command('rm', '-f', archive)}`;
 }
 

@@ -13,6 +13,7 @@ import {
   KUBELET_CONF,
   KUBELET_CONFIG,
   KUBELET_FLAGS,
+  MANIFESTS_DIR,
   SUPER_ADMIN_CONF,
   manifestPath,
 } from '../../facts/kubernetes-paths.ts';
@@ -85,7 +86,8 @@ function kubeadmScript(verb: 'init' | 'join', config: Content, meanwhile: readon
 
 function nextToJoin({ role, firstImages = [] }: KubeadmJoinAction): readonly string[] {
   if (role === 'control-plane') return [WAKE_KUBELET];
-  return firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)];
+  // kubeadm makes this directory only on control planes. Without it, the kubelet logs an error every second.
+  return [command('mkdir', '-p', '-m', '700', MANIFESTS_DIR), ...(firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)])];
 }
 
 function filesAfter(role: 'control-plane' | 'worker', files: HostFacts['files']): HostFacts['files'] {

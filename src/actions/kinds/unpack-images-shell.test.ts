@@ -38,3 +38,30 @@ it('joins although an image cannot be unpacked', () => {
   const { exitCode, calls } = join({ unpack: 'exit 1', kubeadm: ':' });
   expect({ exitCode, calls: calls.slice(1) }).toEqual({ exitCode: 0, calls: UNPACKED.slice(0, 1) });
 });
+
+it.each([
+  [3, []],
+  [78, ['ctr -n k8s.io snapshots unpack sha256:cc', 'ctr -n k8s.io snapshots unpack sha256:bb']],
+])('unpacks before the join only on a slow machine: an import of %i s', (seconds, unpacked) => {
+  root.standIn('systemctl', 'exit 3');
+  root.standIn('ctr');
+  root.standIn('date', `if grep -q ' import ' ${root.at('calls')}; then echo ${1000 + seconds}; else echo 1000; fi`);
+  const images = [
+    { name: 'pause:1', digest: 'sha256:aa' },
+    { name: 'proxy:2', digest: 'sha256:bb' },
+  ];
+  const action = {
+    kind: 'images',
+    archive: 'images-node',
+    blob: { sha256: 'ab', artifact: 'images-node', sizeBytes: 1 },
+    images,
+    copies: [{ name: 'pause:1', digest: 'sha256:cc' }],
+  } as const;
+  expect(root.run([{ role: 'goal', action }]).exitCode).toBe(0);
+  expect(root.calls().filter((call) => call.includes('snapshots'))).toEqual(unpacked);
+});
+
+it('gives a worker the directory of manifests, whose absence its kubelet would log every second', () => {
+  join({ unpack: ':', kubeadm: `test -d ${root.at('/etc/kubernetes/manifests')} && echo found > ${root.at('seen')}` });
+  expect(root.read('seen')).toBe('found\n');
+});

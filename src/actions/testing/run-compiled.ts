@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parseMarker } from '../../shell/markers.ts';
 import type { Marker } from '../../shell/markers.ts';
 import type { LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
+import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { LEDGER_STATE } from '../../facts/ledger/ledger-script.ts';
 import { parseLedger } from '../../facts/ledger/parse-ledger.ts';
 import { AUTHORITY_FILE, CLUSTER_TREES, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-shell.ts';
@@ -123,6 +124,7 @@ export class FakeRoot {
     const below = shell
       .replaceAll(STATE_DIR, this.at('state'))
       .replaceAll(TREES, (tree) => this.at(tree))
+      .replaceAll(new RegExp(`(?<=mkdir .* )${MANIFESTS_DIR}$`, 'gm'), this.at(MANIFESTS_DIR))
       .replaceAll(STORE_DIR, this.at('store'))
       .replaceAll(AUTHORITY_FILE, this.at(AUTHORITY_FILE))
       .replaceAll(/\/(proc\/sys|usr\/sbin|sys\/class)\//g, `${this.path}/$1/`);
