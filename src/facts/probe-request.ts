@@ -2,6 +2,8 @@
 export type ProbeRequest =
   /** `text`: also reads the content, up to 64 KiB. Never use it for a path that may contain a secret. */
   | { readonly probe: 'file'; readonly path: string; readonly text: boolean }
+  /** The entries of a folder that have plain names, as files. It also reads the texts of those that end with `.yaml`. */
+  | { readonly probe: 'folder'; readonly path: string }
   | { readonly probe: 'unit'; readonly unit: string }
   | { readonly probe: 'sysctl'; readonly name: string }
   | { readonly probe: 'package'; readonly name: string }
@@ -26,6 +28,7 @@ export type ProbeRequest =
 export interface MergedProbes {
   readonly files: readonly string[];
   readonly texts: readonly string[];
+  readonly folders: readonly string[];
   readonly units: readonly string[];
   readonly sysctls: readonly string[];
   readonly packages: readonly string[];
@@ -44,6 +47,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
   return {
     files: all('file', (request) => request.path),
     texts: all('file', (request) => (request.text ? request.path : undefined)),
+    folders: all('folder', (request) => request.path),
     units: all('unit', (request) => request.unit),
     sysctls: all('sysctl', (request) => request.name),
     packages: all('package', (request) => request.name),

@@ -5,6 +5,7 @@ import type { RolloutGroup } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
 import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
+import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -114,6 +115,14 @@ export interface ClusterWide {
   readonly kubernetesVersion: ClusterScoped<string>;
   /** The name and port of the API in every kubeconfig, cluster-info and kube-proxy. The name belongs to no single node. */
   readonly endpoint: { readonly host: ClusterScoped<string>; readonly port: ClusterScoped<number> };
+  /** An address for people, which one control plane holds. `certSANs` contains it. */
+  readonly virtualAddress?: ClusterScoped<string>;
+  /** The user's DNS name or load balancer for the API. `certSANs` contains its host. */
+  readonly external?: { readonly host: ClusterScoped<string>; readonly port: ClusterScoped<number> };
+  /** The user's files for the components of control planes. A file comes after those that it refers to. Absent if there are none. */
+  readonly files?: readonly ControlPlaneFile[];
+  /** The folder of the file's `--audit-log-path`. Absent if it has no such flag. */
+  readonly auditLogFolder?: ClusterScoped<string>;
   readonly network: {
     readonly plugin: 'flannel' | 'none';
     /** If absent, the cluster's defaults decide. */
@@ -183,6 +192,8 @@ export interface Cluster {
   readonly logins: ReadonlyMap<string, RegistryLogin>;
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */
   readonly uploadLogin?: UploadLogin;
+  /** Set if the file names files for control planes. `unread`: they are missing or wrong, so `wide` lacks them, and nothing may plan their flags. */
+  readonly fileSources?: FileSources | 'unread';
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */

@@ -20,7 +20,7 @@ export const kubeApiserverFlags: FlagRules = {
 
   'anonymous-auth': managed('kubeadm, the kubelet and the API proxy of every node read /readyz and /livez without a login. If that is denied, every API server looks dead'),
   'authentication-config': managed('it may deny anonymous requests to /readyz, which the API proxy of every node needs'),
-  'authorization-config': managed('it conflicts with --authorization-mode, which kubeadm always sets. The API server would not start'),
+  'authorization-config': managed('it may lack the authorizers Node and RBAC, which the nodes need'),
   'authorization-mode': managed('joins and anonymous requests to /readyz need Node,RBAC, which kubeadm sets'),
   'secure-port': managed('the API proxy of every node and the checks connect to port 6443'),
   ...each(managed('kubeadm derives it from the etcd members on the control planes'), ['etcd-servers', 'etcd-servers-overrides', 'etcd-cafile', 'etcd-certfile', 'etcd-keyfile']),

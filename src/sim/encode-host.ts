@@ -39,6 +39,7 @@ const NOT_FOUND: UnitFact = { load: 'not-found', active: 'inactive', enabled: ''
 export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string {
   const { units } = asked;
   const texts = new Set(asked.texts);
+  const isAsked = (path: string): boolean => texts.has(path) || texts.has(path.replace(/[^/]*\.yaml$/, '*.yaml'));
   const unitFacts = Object.entries({ ...Object.fromEntries(units.map((unit) => [unit, NOT_FOUND])), ...facts.units });
   const files = Object.entries(facts.files).filter(([, file]) => file.type !== 'absent' && file.type !== 'later');
   const sections: Readonly<Record<string, string>> = {
@@ -49,7 +50,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
     links: lines(files.flatMap(([path, file]) => (file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : []))),
     sha256: lines(files.flatMap(([path, file]) => (file.type === 'file' ? [`${file.sha256}  ${path}`] : []))),
-    texts: printTexts(files.flatMap(([path, file]) => (file.type === 'file' && file.text !== undefined && texts.has(path) ? [[path, file.text] as const] : []))),
+    texts: printTexts(files.flatMap(([path, file]) => (file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : []))),
     units: unitFacts
       .map(([id, unit]) => lines([`MainPID=${unit.mainPid}`, `Id=${id}`, `LoadState=${unit.load}`, `ActiveState=${unit.active}`, `UnitFileState=${unit.enabled}`]))
       .join('\n'),

@@ -14,7 +14,7 @@ const CONTROL_PLANES: KeyMeaning = { to: ['spec.nodes'], how: `list these machin
 const WORKERS: KeyMeaning = { to: ['spec.nodes'], how: `list these machines under spec.nodes, each as ${NODE_FORM.replace('ROLE', 'worker')}` };
 const ENDPOINT: KeyMeaning = {
   to: [],
-  how: 'remove it: every node has its own proxy for the API servers. Write names and addresses for access from outside into spec.controlPlane.certSANs',
+  how: 'write a load balancer or DNS name as spec.endpoint.external, or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
 };
 const ENDPOINT_PORT: KeyMeaning = { to: [], how: 'remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443' };
 const ETCD_NODES: KeyMeaning = { to: [], how: 'remove it: every node with role: control-plane runs an etcd member' };

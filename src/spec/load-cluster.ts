@@ -18,6 +18,8 @@ import type { ClusterFile } from './schema.ts';
 import { clusterFileSchema } from './schema.ts';
 import type { LocatedDocument } from './yaml-document.ts';
 import { isWritten, locate } from './yaml-document.ts';
+import type { ReadFile } from './files/read-files.ts';
+import { readFiles } from './files/read-files.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -30,6 +32,8 @@ export interface LoadOptions {
   readonly home: string;
   /** Returns why a secret is not available. Absent if the values of secrets are not needed. */
   readonly whyMissing?: (source: SecretSource) => string | undefined;
+  /** Reads the files for control planes. Problems in them are errors only together with `whyMissing`, so that they block no command that works without them. */
+  readonly readFile?: ReadFile;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
   readonly whyUnreadable?: (path: string, kind: SshFile) => string | undefined;
 }
@@ -57,10 +61,18 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const findings = [...told, ...allChecks.flatMap((check) => check(right, context))];
   const problems = sortProblems([...read.problems, ...findings.map((finding) => withPlace(finding, located))]);
   if (!parsed.success || problems.some(isError)) return { ok: false, problems };
-  const cluster = resolveCluster(withPools(parsed.data), located, options.home);
-  const missing = [...missingSecrets(cluster, options), ...unreadableFiles(parsed.data, located.file, options)].map((finding) => withPlace(finding, located));
+  const { cluster, findings: ofFiles } = withFiles(resolveCluster(withPools(parsed.data), located, options.home), parsed.data, located.file, options);
+  const missing = [...ofFiles, ...missingSecrets(cluster, options), ...unreadableFiles(parsed.data, located.file, options)].map((finding) => withPlace(finding, located));
   if (missing.length > 0) return { ok: false, problems: sortProblems([...problems, ...missing]) };
   return { ok: true, cluster, warnings: problems, origins: originsOf(parsed.data, located) };
+}
+
+function withFiles(cluster: Cluster, { spec }: ClusterFile, file: string, options: LoadOptions): { readonly cluster: Cluster; readonly findings: readonly SpecFinding[] } {
+  const named = spec.controlPlane.files;
+  if (Object.keys(named).length === 0) return { cluster, findings: [] };
+  const read = options.readFile && readFiles({ cluster: cluster.wide.name, named, absolute: absolutePath(file, options.home), read: options.readFile });
+  if (read?.findings.length === 0) return { cluster: { ...cluster, wide: { ...cluster.wide, files: read.files }, fileSources: read.sources }, findings: [] };
+  return { cluster: { ...cluster, fileSources: 'unread' }, findings: options.whyMissing === undefined ? [] : (read?.findings ?? []) };
 }
 
 function missingSecrets({ logins, uploadLogin }: Cluster, { whyMissing = () => undefined }: LoadOptions): readonly SpecFinding[] {

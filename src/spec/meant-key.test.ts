@@ -27,8 +27,8 @@ describe('a wrong key is answered with the right one', () => {
       inSpec('endpoint: { port: 6443 }'),
       'unknown key "port" -> remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443',
     ],
-    ['an address of the endpoint', inSpec('endpoint: { address: 10.0.0.9 }'), 'unknown key "address" -> remove it: every node has its own proxy for the API servers'],
-    ['an endpoint of kubeadm', inSpec('controlPlaneEndpoint: 10.0.0.9:6443'), 'spec.controlPlane.certSANs'],
+    ['an address of the endpoint', inSpec('endpoint: { address: 10.0.0.9 }'), 'unknown key "address" -> write a load balancer or DNS name as spec.endpoint.external'],
+    ['an endpoint of kubeadm', inSpec('controlPlaneEndpoint: 10.0.0.9:6443'), 'spec.endpoint.external'],
     ['a setting of the kubelet beside its configuration', inSpec('kubelet: { maxPods: 200 }'), 'kubelet: { config: { FIELD: VALUE } }'],
     [
       'any field of the kubelet beside its configuration',

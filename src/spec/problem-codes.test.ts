@@ -17,6 +17,9 @@ const password = (text: string): string => registry(`credentials: { username: op
 const network = (range: string): string => clusterText({ spec: `network: { ${range} }` });
 const nodes = (...list: readonly string[]): string => clusterText({ nodes: list });
 
+const endpoint = (setting: string): string => clusterText({ spec: `endpoint: { ${setting} }` });
+const inline = (key: string, content: string): string => clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
+
 const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
 /** Settings for uploads, with others that are right. */
 const upload = (settings: string): string =>
@@ -87,6 +90,35 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
   'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
 
+  'virtual-address-invalid': [endpoint('virtualAddress: ¦10.0.0.100/24'), endpoint('virtualAddress: ¦k8s.example.com')],
+  'virtual-address-unusable': [endpoint('virtualAddress: ¦127.0.0.1'), endpoint('virtualAddress: ¦10.96.0.5')],
+  'virtual-address-unserved': [
+    clusterText({ spec: 'endpoint: { virtualAddress: 10.0.0.100 }', nodes: [controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.11 } }')] }),
+  ],
+  'external-invalid': ['https://k8s.example.com', '*.example.com', 'k8s.example.com:0', 'k8s.example.com:65536', '[cafe]'].map((text) => endpoint(`external: ¦"${text}"`)),
+  'endpoint-of-node': [endpoint('virtualAddress: ¦10.0.0.21'), endpoint('external: ¦cp-1:443')],
+
+  'file-path-invalid': ['""', '{ fromFile: a.yaml }', '7'].map((text) => clusterText({ spec: `controlPlane: { files: { admission: ¦${text} } }` })),
+  'file-missing': [
+    clusterText({ spec: 'controlPlane: { files: { auditPolicy: ¦audit.yaml } }' }),
+    inline('admission', 'kind: AdmissionConfiguration, plugins: [{ path: a.yaml }]'),
+  ],
+  'file-content-invalid': [
+    inline('auditPolicy', 'kind: Pod'),
+    inline('auditWebhook', '['),
+    inline('scheduler', 'kind: KubeSchedulerConfiguration, clientConnection: { kubeconfig: /root/config }'),
+  ],
+  'file-conflict': [
+    clusterText({ spec: 'controlPlane: { files: { ¦oidcCA: ca.crt } }' }),
+    clusterText({ spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-client-id: a } } }' }),
+    clusterText({ spec: 'podSecurity: baseline\ncontrolPlane: { files: { ¦admission: a.yaml } }' }),
+  ],
+  'file-denies-anonymous': [inline('authentication', 'kind: AuthenticationConfiguration, anonymous: { enabled: false }')],
+  'file-lacks-authorizer': [inline('authorization', 'kind: AuthorizationConfiguration, authorizers: [{ type: RBAC }]')],
+  'file-rejects-system-pods': [
+    inline('admission', 'kind: AdmissionConfiguration, plugins: [{ configuration: { kind: PodSecurityConfiguration, defaults: { enforce: baseline } } }]'),
+  ],
+
   'flag-unknown': [
     flags('¦event-ttll: 2h'),
     nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦bind-addres: 10.0.0.11 } }')),
@@ -116,6 +148,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     nodeFlags('¦initial-cluster-state: new', 'etcd'),
   ],
   'flag-names-file': [
+    flags('audit-log-path: ¦/etc/kubernetes/audit.log'),
     flags('audit-policy-file: ¦/etc/kubernetes/audit.yaml'),
     flags('config: ¦/etc/kubernetes/scheduler.yaml', 'scheduler'),
     nodeFlags('flex-volume-plugin-dir: ¦/opt', 'controllerManager'),

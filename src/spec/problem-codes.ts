@@ -126,6 +126,48 @@ export const problemCodes = {
   ),
   'kube-proxy-config-unused': warning('settings of kube-proxy have no effect', 'they belong to another mode than spec.kubeProxy.mode', 'remove them, or change the mode'),
 
+  'virtual-address-invalid': form('is not an IPv4 address', 'a control plane adds exactly this address to its network interface', 'four decimal numbers, like 10.0.0.100'),
+  'virtual-address-unusable': error(
+    'clients cannot connect to the virtual address',
+    'they must reach a control plane at it',
+    'a free address in the network of the control planes',
+  ),
+  'virtual-address-unserved': error(
+    'an API server does not listen on the virtual address',
+    'clients would be rejected while its control plane holds the address',
+    'remove bind-address',
+  ),
+  'external-invalid': form('is not a host with an optional port', 'certificates and kubeconfigs contain it', 'a name or an address without https://, like k8s.example.com:443'),
+  'endpoint-of-node': error('the address for people belongs to one node', 'it must still work when that node fails', 'a name or an address that no node has'),
+
+  'file-path-invalid': form(
+    'is neither a usable path nor a text',
+    'kubewright expands only ~/ in a path',
+    'a path, which may be relative to the cluster file, or { content: TEXT }',
+  ),
+  'file-missing': error(
+    'a file for the control planes cannot be read',
+    'every control plane gets it, and the files that it refers to',
+    'put the file there. If another file refers to it with an absolute path, it belongs next to that file',
+  ),
+  'file-content-invalid': error('a file for the control planes has the wrong content', 'the component would not start with it', 'correct the file'),
+  'file-conflict': error('a file for the control planes does not fit another setting', 'only one of the two could apply', 'remove one of the two'),
+  'file-denies-anonymous': error(
+    'the authentication configuration denies anonymous requests that the cluster needs',
+    'kubelets and API proxies check the health of API servers without a login, and joining nodes read cluster-info without one',
+    'add the missing paths to anonymous.conditions',
+  ),
+  'file-lacks-authorizer': error(
+    'the authorization configuration lacks Node or RBAC',
+    'kubelets and all other components get their rights from these two',
+    'add them to authorizers',
+  ),
+  'file-rejects-system-pods': error(
+    'the admission configuration rejects pods of the cluster itself',
+    'kube-proxy and other pods in kube-system need access to their node',
+    'add kube-system to exemptions.namespaces',
+  ),
+
   'flag-name-invalid': error(
     'a flag is not in the usual spelling of Kubernetes',
     'the component accepts other spellings, but the checks of kubewright would miss them',
@@ -142,7 +184,7 @@ export const problemCodes = {
   'flag-managed': error('a flag that kubewright sets itself', 'the cluster depends on its value', 'remove it'),
   'flag-names-file': error(
     'the value of a flag is a file',
-    'kubewright cannot copy your files to the control planes, and the program would not start without the file',
+    'control planes get only the files of spec.controlPlane.files, and the program would not start without the file',
     'remove it',
   ),
   'flag-value-lacks': error('a list lacks a required entry', 'your list replaces the one that kubeadm sets', 'add it to the list'),

@@ -31,6 +31,8 @@ import { parseTaint } from './value-forms.ts';
 import type { LocatedDocument } from './yaml-document.ts';
 import { resolveMachines } from './resolve-machines.ts';
 import { withExposedMetrics } from './exposed-metrics.ts';
+import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
+import { auditLogFolder } from '../model/audit-log-folder.ts';
 
 const ENDPOINT_PORT = 7443;
 const DNS_INDEX = 10;
@@ -76,10 +78,13 @@ function resolveRollout({ rollout, pools, nodes }: ClusterFile['spec']): readonl
 function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument): ClusterWide {
   const name = clusterScoped(metadata.name);
   const { network, controlPlane } = spec;
+  const logs = auditLogFolder(String([controlPlane.apiServer.extraArgs['audit-log-path']].flat().at(-1)));
   return {
     name,
     kubernetesVersion: clusterScoped(spec.kubernetes.version),
     endpoint: { host: text`api.${name}.kubewright.internal`, port: constant(ENDPOINT_PORT) },
+    ...resolveEndpoint(spec.endpoint),
+    ...(logs !== undefined && { auditLogFolder: clusterScoped(logs) }),
     network: {
       plugin: network.plugin,
       ...(network.policy !== undefined && { policy: network.policy }),
@@ -111,9 +116,9 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
 }
 
 /** kubeadm puts the name and the address of each control plane into its own certificate. They must not get into those of the others. */
-function sharedSans({ controlPlane, nodes }: ClusterFile['spec']): readonly string[] {
+function sharedSans({ controlPlane, endpoint, nodes }: ClusterFile['spec']): readonly string[] {
   const ofNodes = new Set(nodes.flatMap(({ name, address }) => [name, address]));
-  return [...new Set(controlPlane.certSANs)].filter((san) => !ofNodes.has(san)).sort(compareStrings);
+  return [...new Set([...controlPlane.certSANs, ...endpointNames(endpoint)])].filter((san) => !ofNodes.has(san)).sort(compareStrings);
 }
 
 function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSchedule {

@@ -11,6 +11,7 @@ import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isS
 import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser, isVariableName } from './url-forms.ts';
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
+import { endpointSchema, filesSchema } from './access-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -123,6 +124,7 @@ const controlPlane = z.strictObject({
     .max(MOST_RENEWAL_DAYS, { error: 'renewal-days-invalid' })
     .default(RENEWAL_DAYS)
     .describe('apply renews certificates of control planes that expire within this number of days'),
+  files: filesSchema.prefault({}).describe('files that every control plane gets, with the files that they refer to. Each is a path on your workstation, or { content: TEXT }'),
   apiServer: component.prefault({}).describe('cluster scope: flags of every API server'),
   controllerManager: component.prefault({}).describe('cluster scope: flags of every controller manager'),
   scheduler: component.prefault({}).describe('cluster scope: flags of every scheduler'),
@@ -229,7 +231,7 @@ const spec = z.strictObject({
       .overwrite(plainVersion)
       .describe('exact release, like 1.36.3 or v1.36.3. A newer one upgrades the cluster'),
   }),
-  endpoint: z.strictObject({ mode: z.literal('local').default('local').describe('local: a proxy on every node forwards to healthy control planes') }).prefault({}),
+  endpoint: endpointSchema.prefault({}),
   network: network.prefault({}),
   ssh: ssh.prefault({}),
   machines: machinesSchema.prefault({}).describe('changes that kubewright may make to the operating system of the nodes. reset undoes them'),

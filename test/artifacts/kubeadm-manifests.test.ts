@@ -8,7 +8,7 @@ import { contextOf } from '../../src/model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../src/model/control-plane-components.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { KUBEADM_API, clusterConfiguration } from '../../src/planners/documents/kubeadm-shared.ts';
-import { volumesOfApiServer } from '../../src/planners/documents/default-flags.ts';
+import { volumesOf } from '../../src/planners/documents/default-flags.ts';
 import { nodeText, sharedText } from '../../src/planners/documents/shared-text.ts';
 import { wantedCommand } from '../../src/planners/settings/static-pod-command.ts';
 import { changedManifest, commandIn } from '../../src/planners/settings/static-pod-manifest.ts';
@@ -42,5 +42,5 @@ it.each(controlPlaneComponents)('what kubeadm writes for %s is what a running co
   const found = commandIn(text, program) ?? [];
   const command = wantedCommand(component, context, { found, defaults: ALL_FEATURES });
   expect([...found].sort()).toEqual([...command].sort());
-  expect(changedManifest(text, { component, command, volumes: volumesOfApiServer(cluster.wide, ALL_FEATURES) })).toBeUndefined();
+  expect(changedManifest(text, { component, command, volumes: volumesOf(component, cluster.wide, ALL_FEATURES) })).toBeUndefined();
 });

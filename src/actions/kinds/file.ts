@@ -30,6 +30,8 @@ export interface FileAction {
   readonly was: FileWas;
   /** The old file may hold other software's credentials, so its text stays on the host. */
   readonly isPrivate?: true;
+  /** The text of an earlier version at another path. Plans show the difference to it. */
+  readonly replaces?: string;
 }
 
 /**
@@ -73,8 +75,8 @@ function hiddenProgress(action: FileAction, { isAsWanted }: HiddenWas, reading: 
 
 export const fileKind: Kind<FileAction> = {
   words: ({ path, was }) => `write ${path}${'link' in was ? ` in place of the link to ${was.link}` : ''}`,
-  details: ({ path, mode, owner, content, was }) => ({
-    file: { path, mode, owner, content, ...('text' in was && was.text !== undefined && { before: was.text }) },
+  details: ({ path, mode, owner, content, was, replaces }) => ({
+    file: { path, mode, owner, content, ...(replaces !== undefined && { before: replaces }), ...('text' in was && was.text !== undefined && { before: was.text }) },
     ...(textDigest(content) === undefined && { knownAfter: 'holds values that exist only during the run' }),
   }),
   probes: ({ path, isPrivate, was }) => [{ probe: 'file', path, text: isPrivate !== true && !('hidden' in was) }],

@@ -14,6 +14,7 @@ import { systemWords } from '../../util/system-words.ts';
 import { whyMissing } from '../run/operator-secrets.ts';
 import { whyUnreadable } from '../look/readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
+import { readControlPlaneFile } from './read-control-plane-file.ts';
 
 const DEFAULT_PATH = 'cluster.yaml';
 /** Far above any real cluster file. kubewright rejects a larger file before it has read all of it. */
@@ -72,7 +73,7 @@ export async function readClusterFile(
 ): Promise<LoadedCluster> {
   const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
-  const result = loadCluster(after, path, { minors, home: homedir(), ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
+  const result = loadCluster(after, path, { minors, home: homedir(), readFile: readControlPlaneFile, ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   const { cluster, warnings } = result;
   withholdSecretVariables(cluster);
@@ -111,7 +112,8 @@ function takenAddress(path: string, text: string, edits: readonly NodeEdit[]): A
 
 /** Says whether the file itself has the problems, or only the edits would make them. */
 function invalid(path: string, { before, after }: EditedText, problems: readonly Problem[], edits: readonly NodeEdit[]): AppError {
-  if (after === before || !loadCluster(before, path, { minors, home: homedir() }).ok) return clusterFileError(problems);
+  if (after === before || !loadCluster(before, path, { minors, home: homedir(), readFile: readControlPlaneFile, whyMissing: () => undefined }).ok)
+    return clusterFileError(problems);
   const taken = takenAddress(path, before, edits);
   if (taken !== undefined) return taken;
   const details = problems.flatMap(formatProblem);

@@ -7,6 +7,7 @@ import type { IsContent } from '../../planners/deploy/planning.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { fileSlot } from '../../planners/settings/control-plane-files.ts';
 
 const LONGEST_SECRET = 64 * 1024;
 
@@ -43,8 +44,10 @@ export function whyMissing(source: SecretSource): string | undefined {
 }
 
 /** Secrets of the user that a run for this cluster needs. They leave the process only on the way to a host. */
-export function operatorSecrets({ logins, uploadLogin }: Pick<Cluster, 'logins' | 'uploadLogin'>): ReadonlyMap<SlotId, Uint8Array> {
+export function operatorSecrets({ logins, uploadLogin, fileSources }: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources'>): ReadonlyMap<SlotId, Uint8Array> {
+  if (fileSources === 'unread') throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', { hint: 'kubewright plan shows why' });
   return new Map([
+    ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
     ...[...logins].map(([registry, { username, password }]) => {
       const login = `${username}:${valueOf(password, `the password for ${registry}`)}`;
       return [loginSlot(registry).slot, Buffer.from(Buffer.from(login).toString('base64'))] as const;

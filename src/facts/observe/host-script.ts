@@ -31,7 +31,9 @@ type Section = readonly [name: string, shell: string];
 /** Shell for each section. The parser of the same name reads its standard output. An empty list requests nothing. */
 function sections(probes: MergedProbes): readonly Section[] {
   const each = (words: readonly string[], body: string): string => (words.length === 0 ? ':' : `for f in ${NL_WORDS(words)}; do ${body}; done`);
-  const once = (words: readonly string[], head: string): string => (words.length === 0 ? ':' : `${head} ${NL_WORDS(words)} 2>/dev/null`);
+  const inFolders = (pattern: string): readonly string[] => probes.folders.map((folder) => `${quote(folder)}/${pattern}`);
+  const files = [...probes.files.map(quote), ...inFolders('*')].join(' ');
+  const texts = [...probes.texts.map(quote), ...inFolders('*.yaml')].join(' ');
   return [
     ['platform', PLATFORM],
     [
@@ -39,10 +41,10 @@ function sections(probes: MergedProbes): readonly Section[] {
       'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do [ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay',
     ],
     // If stat prints no line for a path, it is absent. That is certain only if the list is complete. Exit code 1 means absent files.
-    ['stat', `${once(probes.files, `stat -c '%n|%F|%s|%a|%U:%G'`)}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
+    ['stat', `${files === '' ? ':' : `stat -c '%n|%F|%s|%a|%U:%G' ${files} 2>/dev/null`}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
-    ['sha256', probes.files.length === 0 ? ':' : each(probes.files, '[ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"') + ' | xargs -0 -r sha256sum'],
-    ['texts', probes.texts.length === 0 ? ':' : textsShell(NL_WORDS(probes.texts))],
+    ['sha256', files === '' ? ':' : `for f in ${files}; do [ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"; done | xargs -0 -r sha256sum`],
+    ['texts', texts === '' ? ':' : textsShell(texts)],
     ['units', probes.units.length === 0 ? ':' : unitsShell(probes.units)],
     ['inputs', each(probes.units, `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`)],
     ['sysctls', probes.sysctls.map(sysctlShell).join('\n') || ':'],

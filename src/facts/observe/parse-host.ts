@@ -101,7 +101,7 @@ interface FileSections {
   readonly texts: string;
 }
 
-function parseFiles({ files: paths, texts: wanted }: MergedProbes, sections: FileSections): Readonly<Record<string, FileFact>> {
+function parseFiles({ files, folders, texts: wanted }: MergedProbes, sections: FileSections): Readonly<Record<string, FileFact>> {
   const lines = linesOf(sections.stat);
   if (lines.at(-1) !== COMPLETE_MARK) throw unreadable('its list of files ends early');
   const stats = new Map(lines.map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
@@ -109,6 +109,8 @@ function parseFiles({ files: paths, texts: wanted }: MergedProbes, sections: Fil
   const digests = new Map(linesOf(sections.digests).map((line) => [line.slice(66), line.slice(0, 64)] as const));
   const empty = wanted.filter((path) => stats.get(path)?.[1] === '0').map((path) => [path, ''] as const);
   const texts = new Map([...empty, ...parseTexts(sections.texts)]);
+  const isListed = (path: string): boolean => folders.some((folder) => path.startsWith(`${folder}/`) && /^[\w-][\w.-]{0,99}$/.test(path.slice(folder.length + 1)));
+  const paths = [...new Set([...files, ...[...stats.keys()].filter(isListed)])];
   const facts = paths.map((path) => [path, fileFact(stats.get(path), links.get(path), digests.get(path), texts.get(path))] as const);
   return Object.fromEntries(facts.flatMap(([path, fact]) => (fact === undefined ? [] : [[path, fact]])));
 }

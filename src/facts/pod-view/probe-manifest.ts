@@ -51,7 +51,9 @@ export interface ProbeRun {
 
 /** The namespace shows which verification is running, because only one can create it at a time. */
 export function namespaceManifest({ runId, through }: ProbeRun): string {
-  const metadata = { name: PROBE_NAMESPACE, labels: { ...LABELS, [RUN_LABEL]: runId }, annotations: { [THROUGH_ANNOTATION]: through } };
+  // The user's admission configuration may enforce a standard in namespaces without this label.
+  const labels = { ...LABELS, [RUN_LABEL]: runId, 'pod-security.kubernetes.io/enforce': 'privileged' };
+  const metadata = { name: PROBE_NAMESPACE, labels, annotations: { [THROUGH_ANNOTATION]: through } };
   return JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata });
 }
 

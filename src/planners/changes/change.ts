@@ -69,6 +69,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.controlPlane.certSANs',
   // settings/plan-components.ts
   ...controlPlaneComponents.map((component) => `spec.controlPlane.${component}.extraArgs`),
+  'spec.controlPlane.files.',
   // settings/plan-kubelets.ts
   'spec.kubelet.config.',
   // settings/plan-kube-proxy.ts

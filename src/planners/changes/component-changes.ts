@@ -13,6 +13,7 @@ import type { DraftBoard } from '../board/draft-board.ts';
 import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../files/patches.ts';
 import type { NodeChange } from './change.ts';
 import { isFields, readYaml } from './read-yaml.ts';
+import { FILE_FLAGS, controlPlaneFileKeys, isInFileFolder, keyOfFlag } from '../../model/control-plane-files.ts';
 
 interface HeldArg {
   readonly name: string;
@@ -43,12 +44,20 @@ export function heldFlags({ etcd, ...others }: HeldComponents): Readonly<Record<
 /** Compares the shared flags with those in kubeadm's configuration. Defaults that both have are left out, because nobody wrote them. */
 export function sharedFlagChanges(wide: ClusterWide, held: HeldComponents, defaults: Features): readonly Compared[] {
   const flags = heldFlags(held);
-  return controlPlaneComponents.map((component) => {
+  const ofFiles = controlPlaneFileKeys.map((key): Compared => {
+    const { component, flag } = FILE_FLAGS[key];
+    const found = flags[component].find(({ name, value }) => name === flag && isInFileFolder(String(value)));
+    return [`spec.controlPlane.files.${key}`, wide.files?.find((file) => file.key === key)?.path ?? null, found?.value];
+  });
+  const ofArgs = controlPlaneComponents.map((component) => {
     const given = flagsWithDefaults(component, wide, defaults).filter((arg) => !wide.args[component].includes(arg));
+    const isOfFile = (arg: string): boolean =>
+      ofFiles.some(([field, wanted, found]) => (wanted ?? found) !== undefined && field.endsWith(`.${keyOfFlag(component, arg.split('=')[0] ?? '')}`));
     const silent = sortedArgs(given).filter((arg) => sortedArgs(flags[component]).includes(arg));
-    const told = (args: readonly HeldArg[]): readonly string[] => sortedArgs(args).filter((arg) => !silent.includes(arg));
+    const told = (args: readonly HeldArg[]): readonly string[] => sortedArgs(args).filter((arg) => !silent.includes(arg) && !isOfFile(arg));
     return [`spec.controlPlane.${component}.extraArgs`, told([...given, ...wide.args[component]]), told(flags[component])] as const;
   });
+  return [...ofFiles, ...ofArgs];
 }
 
 const sortedArgs = (args: readonly HeldArg[]): readonly string[] => args.map(({ name, value }) => `${name}=${value}`).sort(compareStrings);

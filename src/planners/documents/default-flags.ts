@@ -6,6 +6,7 @@ import type { Feature, Features } from '../../model/features.ts';
 import { constant, text } from '../../model/scope.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
 import { ADMISSION_CONFIG, API_SERVER_DIR, AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { FILE_FLAGS, FILE_FOLDERS } from '../../model/control-plane-files.ts';
 
 type SharedArg = ComponentArg<ClusterScoped<string>>;
 
@@ -19,7 +20,7 @@ const NO_PROFILING: DefaultFlag = { feature: 'no-profiling', name: constant('pro
 
 const AUDIT_LOG_DIR = constant('/var/log/kubernetes/audit');
 
-/** A directory of the node that is mounted into its API server. */
+/** A directory of the node that is mounted into a component. */
 export interface ExtraVolume {
   readonly name: string;
   readonly hostPath: string;
@@ -29,15 +30,24 @@ export interface ExtraVolume {
 }
 
 const CONFIG_VOLUME = { name: 'kubewright-config', hostPath: API_SERVER_DIR, mountPath: API_SERVER_DIR, readOnly: true, pathType: 'Directory' } as const;
-const AUDIT_VOLUME = { name: 'audit-log', hostPath: AUDIT_LOG_DIR, mountPath: AUDIT_LOG_DIR, pathType: 'DirectoryOrCreate' } as const;
+const auditVolume = (folder: ClusterScoped<string>) => ({ name: 'audit-log', hostPath: folder, mountPath: folder, pathType: 'DirectoryOrCreate' }) as const;
 
-/** Names of all volumes that kubewright adds to API servers. */
-export const EXTRA_VOLUMES: readonly string[] = [CONFIG_VOLUME.name, AUDIT_VOLUME.name];
+const SCHEDULER_VOLUME = { ...CONFIG_VOLUME, hostPath: FILE_FOLDERS.scheduler, mountPath: FILE_FOLDERS.scheduler } as const;
 
-/** Directories of the files that the flags of API servers name, as kubeadm mounts them. */
-export function volumesOfApiServer({ podSecurity }: Pick<ClusterWide, 'podSecurity'>, features: Features): readonly (typeof CONFIG_VOLUME | typeof AUDIT_VOLUME)[] {
-  if (features.has('audit-log')) return [CONFIG_VOLUME, AUDIT_VOLUME];
-  return podSecurity === undefined && !features.has('encrypted-secrets') ? [] : [CONFIG_VOLUME];
+/** Names of all volumes that kubewright adds to components. */
+export const EXTRA_VOLUMES: readonly string[] = [CONFIG_VOLUME.name, auditVolume(AUDIT_LOG_DIR).name];
+
+type OwnVolume = typeof CONFIG_VOLUME | ReturnType<typeof auditVolume> | typeof SCHEDULER_VOLUME;
+
+/** An audit policy of the user needs the log, also in a cluster whose defaults have none. */
+const hasAuditLog = ({ files = [] }: Pick<ClusterWide, 'files'>, features: Features): boolean => features.has('audit-log') || files.some(({ key }) => key === 'auditPolicy');
+
+/** Directories of the files that the flags of a component name, as kubeadm mounts them. */
+export function volumesOf(component: ControlPlaneComponent, wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'auditLogFolder'>, features: Features): readonly OwnVolume[] {
+  const hasFiles = wide.files?.some((file) => file.component === component) === true;
+  if (component !== 'apiServer') return hasFiles ? [SCHEDULER_VOLUME] : [];
+  if (hasAuditLog(wide, features)) return [CONFIG_VOLUME, auditVolume(wide.auditLogFolder ?? AUDIT_LOG_DIR)];
+  return hasFiles || wide.podSecurity !== undefined || features.has('encrypted-secrets') ? [CONFIG_VOLUME] : [];
 }
 
 /** Flags that control planes get unless the cluster file sets them. */
@@ -78,7 +88,7 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
 
 const isAmong = ({ feature }: DefaultFlag, features: Features): boolean => feature === undefined || features.has(feature);
 
-type Flags = Pick<ClusterWide, 'args' | 'podSecurity'>;
+type Flags = Pick<ClusterWide, 'args' | 'podSecurity' | 'files'>;
 
 const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), value: constant(ADMISSION_CONFIG) };
 
@@ -86,9 +96,12 @@ const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), 
  * The flags of a component in clusters with these features. Defaults that the file does not set come first, then the flags of the file. kubeadm passes on every flag, even repeated
  * ones.
  */
-export function flagsWithDefaults(component: ControlPlaneComponent, { args, podSecurity }: Flags, features: Features): readonly SharedArg[] {
-  const own = args[component];
-  const given = DEFAULT_FLAGS[component].filter((flag) => isAmong(flag, features) && !own.some((arg) => arg.name === flag.name));
+export function flagsWithDefaults(component: ControlPlaneComponent, wide: Flags, features: Features): readonly SharedArg[] {
+  const { args, podSecurity, files = [] } = wide;
+  const ofFiles = files.flatMap(({ key, path, component: reader }) => (key === undefined || reader !== component ? [] : [{ name: constant(FILE_FLAGS[key].flag), value: path }]));
+  const own: readonly SharedArg[] = [...ofFiles, ...args[component]];
+  const isWanted = (flag: DefaultFlag): boolean => (flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features));
+  const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
   const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
   return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...own];
 }

@@ -6,7 +6,7 @@ import type { Features } from '../../model/features.ts';
 import { constant, sharedDocument, text } from '../../model/scope.ts';
 import type { ClusterScoped, SharedDocument } from '../../model/scope.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
-import { flagsWithDefaults, volumesOfApiServer } from './default-flags.ts';
+import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
@@ -17,7 +17,10 @@ export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
  */
 export function clusterConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const flags = (component: ControlPlaneComponent) => flagsWithDefaults(component, wide, defaults);
-  const volumes = volumesOfApiServer(wide, defaults);
+  const mounted = (component: ControlPlaneComponent) => {
+    const extraVolumes = volumesOf(component, wide, defaults);
+    return extraVolumes.length > 0 && { extraVolumes };
+  };
   return sharedDocument({
     apiVersion: KUBEADM_API,
     kind: 'ClusterConfiguration',
@@ -28,9 +31,9 @@ export function clusterConfiguration(wide: ClusterWide, defaults: Features): Sha
     kubernetesVersion: text`v${wide.kubernetesVersion}`,
     controlPlaneEndpoint: text`${wide.endpoint.host}:${wide.endpoint.port}`,
     networking: { podSubnet: wide.network.podCIDR, serviceSubnet: wide.network.serviceCIDR, dnsDomain: wide.network.dnsDomain },
-    apiServer: { certSANs: wide.certSANs, ...extraArgs(flags('apiServer')), ...(volumes.length > 0 && { extraVolumes: volumes }) },
+    apiServer: { certSANs: wide.certSANs, ...extraArgs(flags('apiServer')), ...mounted('apiServer') },
     controllerManager: extraArgs(flags('controllerManager')),
-    ...(flags('scheduler').length > 0 && { scheduler: extraArgs(flags('scheduler')) }),
+    ...(flags('scheduler').length > 0 && { scheduler: { ...extraArgs(flags('scheduler')), ...mounted('scheduler') } }),
     encryptionAlgorithm: 'RSA-2048',
     etcd: { local: { dataDir: constant(ETCD_DATA), ...(flags('etcd').length > 0 && extraArgs(flags('etcd'))) } },
     imageRepository: 'registry.k8s.io',

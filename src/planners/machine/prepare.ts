@@ -37,6 +37,7 @@ import { runsOtherKubelet } from '../upgrade/other-versions.ts';
 import { goal } from '../board/step-types.ts';
 import { firewallActions } from './firewall-actions.ts';
 import { kernelActions } from './machine-actions.ts';
+import { filesInUse } from '../settings/control-plane-files.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -130,6 +131,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     ...patchFiles(context, traits).map(file),
     ...unwantedPatches(context).map((path) => goal({ kind: 'absent', path, because: 'the cluster file has no flags for it on this node', secret: false })),
     ...(context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : []).map(file),
+    ...filesInUse(planning, context),
     ...firstKeysActions(planning, context),
     // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
     ...(joinStateOf(planning, context) === 'joined' ? [] : apiProxyFiles(apiProxyOf(context))).map(file),

@@ -11,7 +11,7 @@ import type { Planned } from '../../plan/plan.ts';
 import type { StepsByNode, SomeStep } from '../board/step-handle.ts';
 import { byNode, isPlanned } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
-import { volumesOfApiServer } from '../documents/default-flags.ts';
+import { volumesOf } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { probeHost } from '../files/patches.ts';
 import { identityProof } from '../nodes/join.ts';
@@ -21,6 +21,7 @@ import { goal, means } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
+import { fileActions } from './control-plane-files.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next. Only a component with other flags restarts. Returns the
@@ -53,7 +54,7 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
-  const text = changedManifest(file.text, { component, command, volumes: volumesOfApiServer(context.wide, defaults) });
+  const text = changedManifest(file.text, { component, command, volumes: volumesOf(component, context.wide, defaults) });
   if (text === undefined) return undefined;
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(file.text))
@@ -67,12 +68,12 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
     command: commandIn(text, program) ?? command,
     health: healthOf(component, context, command),
   };
+  const change = [...fileActions(planning, context, component), goal(settings)];
   return turns.add({
     id,
     title: `change the settings of ${program}`,
     on: { hostId },
-    actions:
-      component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), goal(settings), servingProof(context), ...podsProof(board, context)] : [goal(settings)],
+    actions: component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), ...change, servingProof(context), ...podsProof(board, context)] : change,
   });
 }
 

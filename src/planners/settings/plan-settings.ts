@@ -18,6 +18,7 @@ import { planKubeProxySettings } from './plan-kube-proxy.ts';
 import { planKubelets } from './plan-kubelets.ts';
 import { documentChange } from './plan-shared-document.ts';
 import type { WantedDocument } from './plan-shared-document.ts';
+import { planOldFiles } from './control-plane-files.ts';
 
 /** Earlier steps that new settings rely on. */
 interface SettingsNeeds {
@@ -61,6 +62,7 @@ export function planSettings(planning: Planning, contexts: readonly NodeContext[
     hasOtherVersion(planning) ? undefined : planDocument(planning, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components, kubeProxy)] }),
     planDocument(planning, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
   ];
+  planOldFiles(planning, contexts, [...turns.needs(), ...after(shared[0])]);
   planKubeProxySettings(planning, [...api, ...after(...kubelets.last, kubeProxy)]);
   return { restarts: [...kubelets.last, ...turns.last()], shared, certificates, proofs };
 }

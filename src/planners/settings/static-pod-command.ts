@@ -31,6 +31,8 @@ export function wantedCommand(
   const { node } = context;
   const shared = flagsWithDefaults(component, context.wide, defaults);
   const given = new Set<string>(shared.map(({ name }) => name));
+  // The API server accepts only one of the two, so kubeadm leaves its own out.
+  if (given.has('authorization-config')) given.add('authorization-mode');
   const word = ({ name, value }: ComponentArg<string>): string => `--${name}=${value}`;
   const own = kubeadmFlags(component, sourceOf(context)).filter(({ name }) => !given.has(name));
   const isKept = (name: string): boolean => OF_CA_ROTATION.startsWith(`--${name}=`) && found.includes(OF_CA_ROTATION);

@@ -47,7 +47,7 @@ export function changedManifest(text: string, { component, command, volumes }: W
   const edits: readonly Edit[] = [
     ...(isSameCommand(container.command, command) ? [] : [[`${CONTAINER}.command`, inFoundOrder(container.command, command)] as const]),
     ...(LOOPBACK_PROBES[component] ?? []).filter((probe) => missesComponent(container[probe], command)).map((probe) => [`${CONTAINER}.${probe}.httpGet.host`, host] as const),
-    ...(component === 'apiServer' ? volumeEdits(text, container, volumes) : []),
+    ...(component === 'apiServer' || (component === 'scheduler' && volumes.length + ownMounts(container) > 0) ? volumeEdits(text, container, volumes) : []),
   ];
   return edits.length === 0 ? undefined : edits.reduce<string | undefined>((now, [path, value]) => now && withValue(now, path, value), text);
 }
@@ -58,6 +58,10 @@ function volumeEdits(text: string, container: Container, volumes: readonly Extra
   const own = volumes.map(({ name, hostPath, pathType }) => ({ hostPath: { path: hostPath, type: pathType }, name }));
   const mounts = volumes.map(({ name, mountPath, readOnly }) => ({ mountPath, name, ...(readOnly === true && { readOnly }) }));
   return [...listEdit('spec.volumes', pod.spec.volumes, own), ...listEdit(`${CONTAINER}.volumeMounts`, container['volumeMounts'], mounts)];
+}
+
+function ownMounts({ volumeMounts }: Container): number {
+  return Array.isArray(volumeMounts) ? volumeMounts.filter(isFields).filter(({ name }) => EXTRA_VOLUMES.includes(String(name))).length : 0;
 }
 
 function listEdit(path: string, found: unknown, own: readonly { readonly name: string }[]): readonly Edit[] {

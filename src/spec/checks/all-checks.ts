@@ -14,6 +14,8 @@ import { checkSecrets } from './secrets.ts';
 import { checkVersion } from './version.ts';
 import { checkNodeNetworks } from './machines.ts';
 import { checkKubeProxy } from './kube-proxy.ts';
+import { checkFileKeys } from './control-plane-files.ts';
+import { checkEndpoint } from './endpoint.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -33,6 +35,8 @@ export const allChecks: readonly Check[] = [
   checkConfigurationFields,
   checkCertSans,
   checkKubeProxy,
+  checkEndpoint,
+  checkFileKeys,
   checkComponentsOnWorkers,
   checkLabelsAndTaints,
   checkNodeNetworks,

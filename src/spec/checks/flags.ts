@@ -9,11 +9,14 @@ import type { Check, FileCheckContext } from './check.ts';
 import { inOthers, ofVersion } from './check.ts';
 import type { PlacedArgs } from './placed-settings.ts';
 import { placedArgs } from './placed-settings.ts';
+import { keyOfFlag } from '../../model/control-plane-files.ts';
+import { auditLogFolder } from '../../model/audit-log-folder.ts';
 
 const FLAG_NAME = /^[a-z][a-z0-9-]*$/;
 // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const CONTROL = /[\u0000-\u001f\u007f\u0085\u2028\u2029]/;
 const STANDARD_OUTPUT = '-';
+const IN_OWN_FOLDER = { why: 'the API server gets its whole folder for writing', fix: 'write a file in a folder of its own, like /var/log/audit-of-api/audit.log' };
 
 /** Flags of control plane components must be in the scope of the flag table. */
 export const checkFlags: Check = (file, context) =>
@@ -25,9 +28,12 @@ function oneFlag({ name, value }: { readonly name: string; readonly value: unkno
   const classification = classifyFlag(program, name);
   const stranger = unknownFlag({ program, name: classification.name, path }, context);
   if (stranger !== undefined && FLAG_NAME.test(name)) return [stranger];
+  const key = keyOfFlag(placed.component, classification.name);
   const scope = scopeFinding(placed.place.scope === 'cluster' ? withValue(classification, value) : classification, path, placed);
   const values = (Array.isArray(value) ? value : [value]).map(String);
-  return [...nameFinding(name, path), ...(scope ? [scope] : valueFindings(classification, values, path))];
+  const findings = scope ? [scope] : valueFindings(classification, values, path);
+  const remedy = key === undefined ? {} : { fix: `remove it, and write the path on your workstation as spec.controlPlane.files.${key}` };
+  return [...nameFinding(name, path), ...findings.map((finding) => ({ ...finding, ...remedy }))];
 }
 
 function nameFinding(name: string, path: DocumentPath): readonly SpecFinding[] {
@@ -81,8 +87,9 @@ function valueFindings({ name, names, reason, mustHold, fitsAll }: Classificatio
   const broken: readonly SpecFinding[] = values.some((value) => CONTROL.test(value))
     ? [{ code: 'flag-value-invalid', path, message: `the value of --${name} is not a single printable line` }]
     : [];
-  const isFile = names === 'file' && values.some((value) => value !== STANDARD_OUTPUT);
-  const files: readonly SpecFinding[] = isFile ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}` }] : [];
+  const isLog = name === 'audit-log-path';
+  const isFile = names === 'file' && values.some((value) => value !== STANDARD_OUTPUT && !(isLog && auditLogFolder(value) !== undefined));
+  const files: readonly SpecFinding[] = isFile ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}`, ...(isLog && IN_OWN_FOLDER) }] : [];
   const lacks = mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold) || fitsAll?.(value) === true);
   return [
     ...broken,

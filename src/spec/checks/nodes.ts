@@ -12,6 +12,11 @@ const NOT_DIALLED = [
   { range: '224.0.0.0/3', why: 'it is not the address of a single machine' },
 ].flatMap(({ range, why }) => [{ range: parseRange(range), why }]);
 
+/** Why no other machine can connect to an address. */
+export function whyNotDialled(address: string): string | undefined {
+  return NOT_DIALLED.find(({ range }) => range !== undefined && rangeContains(range, address))?.why;
+}
+
 /** No two nodes may have the same name or address. */
 export const checkDuplicates: Check = (file) => {
   const nodes = placedNodes(file);

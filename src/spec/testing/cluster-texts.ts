@@ -5,6 +5,7 @@ export const loadOptions: LoadOptions = {
   minors,
   home: '/home/ops',
   whyMissing: (source) => (source.from === 'environment' && source.variable === 'UNSET' ? 'UNSET is not set' : undefined),
+  readFile: () => ({ why: 'no such file or directory' }),
   whyUnreadable: (path) => (path.startsWith('/none/') ? 'no such file or directory' : undefined),
 };
 

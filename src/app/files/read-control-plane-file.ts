@@ -1,0 +1,21 @@
+import { readFileSync, statSync } from 'node:fs';
+import { holdsCredential } from '../../facts/audit/credentials.ts';
+import type { ReadFile } from '../../spec/files/read-files.ts';
+import { decodeText } from '../../util/decode-text.ts';
+import { systemWords } from '../../util/system-words.ts';
+
+const LIMIT_BYTES = 1024 * 1024;
+
+/** Reads a file that `spec.controlPlane.files` leads to. */
+export const readControlPlaneFile: ReadFile = (path) => {
+  try {
+    const found = statSync(path);
+    if (!found.isFile()) return { why: 'it is not a regular file' };
+    if (found.size > LIMIT_BYTES) return { why: 'it is larger than 1 MiB' };
+    const text = decodeText(readFileSync(path));
+    if (text.trim() === '') return { why: 'it is empty' };
+    return { text, isSecret: holdsCredential(text) || /\bkeyData\b/.test(text) };
+  } catch (cause) {
+    return { why: systemWords(cause) };
+  }
+};

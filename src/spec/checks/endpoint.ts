@@ -1,0 +1,40 @@
+import { isWithinRange } from '../../model/ranges.ts';
+import type { SpecFinding } from '../problem.ts';
+import { parseExternal } from '../resolve-endpoint.ts';
+import type { PartlyClusterFile } from '../salvage.ts';
+import type { Check } from './check.ts';
+import { nodeWords, placedNodes } from './check.ts';
+import { whyNotDialled } from './nodes.ts';
+import { placedArgs } from './placed-settings.ts';
+
+const VIRTUAL_ADDRESS = ['spec', 'endpoint', 'virtualAddress'];
+const ALL_ADDRESSES = ['0.0.0.0', '::'];
+
+/** The addresses for people belong to no node, and every API server answers at the virtual one. */
+export const checkEndpoint: Check = (file) => {
+  const { virtualAddress, external } = file.spec?.endpoint ?? {};
+  const host = parseExternal(external ?? '')?.host;
+  return [
+    ...ofNode(file, 'external', host),
+    ...(virtualAddress === undefined ? [] : [...ofNode(file, 'virtualAddress', virtualAddress), ...unusable(file, virtualAddress), ...boundElsewhere(file, virtualAddress)]),
+  ];
+};
+
+function ofNode(file: PartlyClusterFile, key: string, host: string | undefined): readonly SpecFinding[] {
+  const owner = host === undefined ? undefined : placedNodes(file).find(({ node }) => node.address === host || node.name === host);
+  return owner === undefined ? [] : [{ code: 'endpoint-of-node', path: ['spec', 'endpoint', key], message: `${host} belongs to node ${nodeWords(owner)}` }];
+}
+
+function unusable({ spec }: PartlyClusterFile, address: string): readonly SpecFinding[] {
+  const range = (['podCIDR', 'serviceCIDR'] as const).find((key) => isWithinRange(address, spec?.network?.[key] ?? ''));
+  const why = range === undefined ? whyNotDialled(address) : `it is in spec.network.${range}`;
+  return why === undefined ? [] : [{ code: 'virtual-address-unusable', path: VIRTUAL_ADDRESS, message: `${address} cannot be the virtual address: ${why}` }];
+}
+
+function boundElsewhere(file: PartlyClusterFile, address: string): readonly SpecFinding[] {
+  return placedArgs(file).flatMap(({ component, args, under, place }): readonly SpecFinding[] => {
+    const bound = [args['bind-address']].flat().at(-1);
+    if (component !== 'apiServer' || place.scope !== 'node' || typeof bound !== 'string' || ALL_ADDRESSES.includes(bound)) return [];
+    return [{ code: 'virtual-address-unserved', path: [...under, 'bind-address'], message: `this API server listens only on ${bound}, not on the virtual address ${address}` }];
+  });
+}

@@ -1,0 +1,42 @@
+import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
+
+/** `configuration`: any YAML of a plugin. */
+export type FileForm = Exclude<ControlPlaneFileKey, 'oidcCA' | 'auditWebhook' | 'tokenWebhook'> | 'configuration' | 'kubeconfig' | 'certificates' | 'secret';
+
+export function formOfKey(key: ControlPlaneFileKey): FileForm {
+  if (key === 'oidcCA') return 'certificates';
+  return key === 'auditWebhook' || key === 'tokenWebhook' ? 'kubeconfig' : key;
+}
+
+/** The `kind` that a file must have. */
+export const KINDS: Readonly<Partial<Record<FileForm, string>>> = {
+  admission: 'AdmissionConfiguration',
+  auditPolicy: 'Policy',
+  authentication: 'AuthenticationConfiguration',
+  authorization: 'AuthorizationConfiguration',
+  scheduler: 'KubeSchedulerConfiguration',
+  tracing: 'TracingConfiguration',
+};
+
+type References = readonly (readonly [field: RegExp, form: FileForm])[];
+
+const WEBHOOK = [/(^|\.)kubeConfigFile$/, 'kubeconfig'] as const;
+
+/** Fields whose values are paths of further files. List positions are left out of a field's name. */
+export const REFERENCES: Readonly<Partial<Record<FileForm, References>>> = {
+  admission: [[/^plugins\.path$/, 'configuration'], WEBHOOK],
+  authorization: [WEBHOOK],
+  configuration: [WEBHOOK],
+  kubeconfig: [
+    [/^(clusters\.cluster\.certificate-authority|users\.user\.client-certificate)$/, 'certificates'],
+    [/^users\.user\.(client-key|tokenFile)$/, 'secret'],
+  ],
+  scheduler: [
+    [/^extenders\.tlsConfig\.(caFile|certFile)$/, 'certificates'],
+    [/^extenders\.tlsConfig\.keyFile$/, 'secret'],
+  ],
+};
+
+/** Files that every API server has already: those of kubeadm, and the CAs of the system. */
+export const OF_EVERY_API_SERVER =
+  /^\/etc\/(kubernetes\/pki\/((front-proxy-)?ca\.crt|(apiserver|apiserver-kubelet-client|front-proxy-client)\.(crt|key))|ssl\/certs\/ca-(certificates|bundle)\.crt)$/;
