@@ -46,12 +46,21 @@ export interface Duration {
   readonly mostSeconds?: number;
 }
 
+/** The node that has the problem if an action fails, although a control plane runs it. */
+export interface Subject {
+  readonly node: string;
+  /** What to do then, as an imperative. */
+  readonly advice: string;
+}
+
 /** A kind whose result no fact shows, so its actions are only means. */
 export interface MeansKind<A> {
   readonly words: (action: A) => string;
   readonly details: (action: A) => ActionDetails;
   readonly probes: (action: A) => readonly ProbeRequest[];
   readonly script: (action: A) => ActionScript;
+  /** Only for kinds that wait for another node, and whose output names the cause of a failure. */
+  readonly subject?: (action: A) => Subject;
   /** Only for kinds that wait for something. */
   readonly lasts?: (action: A) => Duration;
   readonly blobs?: (action: A) => readonly BlobRef[];

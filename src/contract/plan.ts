@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import { API_VERSION, headerOf } from './header.ts';
+import { nodeWorkloadsSchema } from './workloads.ts';
 
 const digest = z.string().regex(/^[0-9a-f]{64}$/);
 const textPart = z.strictObject({ text: digest.describe('sha256 of the text: a key of `texts`') });
@@ -76,8 +77,9 @@ const change = z.union([
 /** Not part of the digest, because they only explain the steps. Plans of older versions and of other commands lack them. */
 const changes = z.array(change).readonly().optional().describe('differences between the cluster file and the cluster, without nodes that stay');
 const allow = z.array(z.string()).readonly().optional().describe('values of `--allow` that `apply` needs for this plan');
+const workloads = z.array(nodeWorkloadsSchema).readonly().optional().describe('what happens to the pods and volumes of nodes that are drained, removed or restarted');
 
-export const planSchema = z.strictObject({ ...headerOf('Plan'), digest, ...body, sendsBytes, sharesBytes, stages, changes, allow });
+export const planSchema = z.strictObject({ ...headerOf('Plan'), digest, ...body, sendsBytes, sharesBytes, stages, changes, allow, workloads });
 
 export type PlanJson = z.infer<typeof planSchema>;
 export type ChangeJson = z.infer<typeof change>;

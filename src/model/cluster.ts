@@ -1,7 +1,7 @@
 import type { ControlPlaneComponent } from './control-plane-components.ts';
 import type { AskedFeatures } from './features.ts';
 import type { Membership } from './membership.ts';
-import type { RolloutGroup } from './rollout.ts';
+import type { DrainPolicy, RolloutConditions, RolloutGroup } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
 import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
@@ -153,6 +153,9 @@ export interface ClusterWide {
   readonly defaults?: AskedFeatures;
   readonly proxy?: OutboundProxy;
   readonly registries: readonly Registry[];
+  /** If absent, `DEFAULT_DRAIN`. */
+  readonly drain?: DrainPolicy;
+  readonly conditions?: RolloutConditions;
   /** If absent, control planes take no snapshots by themselves. */
   readonly backup?: SnapshotSchedule;
   /** If absent, the workstation uploads everything. */

@@ -13,3 +13,31 @@ export function mostUnavailable({ maxUnavailable, workers }: RolloutGroup): numb
   const most = typeof maxUnavailable === 'number' ? maxUnavailable : Math.floor((Number.parseInt(maxUnavailable, 10) * workers.length) / 100);
   return Math.max(1, most);
 }
+
+/** How kubewright drains a node. */
+export interface DrainPolicy {
+  /** For all pods of the node together. */
+  readonly timeoutSeconds: number;
+  /** After that time. `stop`: the run fails. `delete`: without regard for budgets. `leave`: the run goes on with them on the node. */
+  readonly podsThatStay: 'stop' | 'delete' | 'leave';
+  /** For the volumes of the evicted pods to detach. The run goes on afterwards. */
+  readonly volumeTimeoutSeconds: number;
+}
+
+/** Some pods work for long after SIGTERM. */
+export const DEFAULT_DRAIN: DrainPolicy = { timeoutSeconds: 600, podsThatStay: 'stop', volumeTimeoutSeconds: 120 };
+
+/** Objects of the cluster, and the state that each must have, in the terms of `kubectl wait`. */
+export interface RolloutCondition {
+  readonly resource: string;
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly selector?: string;
+  readonly for: string;
+}
+
+/** What must hold before the next node has its turn. */
+export interface RolloutConditions {
+  readonly all: readonly RolloutCondition[];
+  readonly timeoutSeconds: number;
+}

@@ -6,6 +6,7 @@ import type { Place } from './plan-places.ts';
 import { groupEqual, placesOf } from './plan-places.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
+import { workloadBlocks } from './workloads.ts';
 
 const NEEDS_SHOWN = 4;
 
@@ -24,7 +25,7 @@ export function renderPlan(plan: PlanJson, { paint, ownValues = {}, nothing = 't
   const groups = groupEqual(placesOf(plan.steps), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
   const blocks = groups.map((group) => [heading(group, paint), ...blockLines(group[0], plan, paint)].join('\n'));
   const last = [summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing), ...stagesWords(plan)].join('\n');
-  return `${[...blocks, last].join('\n\n')}\n`;
+  return `${[...blocks, ...workloadBlocks(plan.workloads ?? [], paint), last].join('\n\n')}\n`;
 }
 
 /** `12 steps on 4 nodes`. Steps of a pool run on one of these nodes or on another one. */

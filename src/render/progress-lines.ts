@@ -1,6 +1,6 @@
 import type { EventFields } from '../contract/event.ts';
 import { count } from '../util/count.ts';
-import { OWN_WARNING } from '../util/own-words.ts';
+import { OWN_WARNING, OWN_WORDS } from '../util/own-words.ts';
 import { formatDuration } from './duration.ts';
 import type { Part } from './fit.ts';
 import { fitLine, padTo } from './fit.ts';
@@ -10,6 +10,7 @@ import { sumOfTransfers, transferWords } from './transfer-words.ts';
 
 const MARK_COLUMNS = 8;
 const SHOWN_DETAILS = 20;
+const AWAITED = `${OWN_WORDS}waiting for `;
 /** Rows for the summary line and the prompt. */
 const RESERVED_ROWS = 2;
 
@@ -67,6 +68,7 @@ export function lastingLines(event: EventFields, paint: Paint): readonly string[
 export function plainLines(event: EventFields, paint: Paint): readonly string[] {
   if (event.type === 'step.started') return [line(paint.cyan, 'started', event)];
   if (event.type === 'step.waiting') return [line(paint.cyan, 'waiting', event, event.mostMs === undefined ? event.why : `${event.why} (up to ${formatDuration(event.mostMs)})`)];
+  if (event.type === 'action.output' && event.line.startsWith(AWAITED)) return [line(paint.cyan, 'waiting', event, event.line.slice(AWAITED.length))];
   return lastingLines(event, paint);
 }
 

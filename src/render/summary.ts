@@ -7,6 +7,7 @@ import { harmlessValue } from './harmless.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
 import type { Paint } from './paint.ts';
+import { workloadRows } from './workloads.ts';
 
 const THE_CLUSTER = 'the cluster';
 const SHOWN_CHANGES = 3;
@@ -32,6 +33,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
     ...(members.length === 0 ? [] : changeRows(plan.changes ?? [])),
     ...workRows(plan.steps, new Set(members)),
     ...restartRows(plan.steps, new Set(members)),
+    ...workloadRows(plan.workloads ?? []),
     ...(consents.length === 0 ? [] : [{ label: 'apply needs', work: consents }]),
   ];
   const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));

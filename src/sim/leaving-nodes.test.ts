@@ -234,6 +234,5 @@ describe('the plan', () => {
     world.machines.set(toHostId('db-1'), world.machine('w-1'));
     const said = await saidFor(world, changed('w-1', { name: 'db-1', labels: { rack: 'a' } }));
     expect(said).toContain('w-1 loses what the cluster file does not have: label disk, taint gpu:NoSchedule\n');
-    expect(said).toContain('local volumes that are bound to the name w-1');
   });
 });

@@ -24,6 +24,9 @@ import { ownEtcdOf } from './sim-own-etcd.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import type { SimMember } from './sim-cluster.ts';
+import { conditionsScript } from '../facts/workloads/conditions.ts';
+import { encodeWorkloads } from './encode-workloads.ts';
+import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -137,7 +140,8 @@ export class SimOperator {
     // The simulation has no workloads of users.
     if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;
     if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
-    if (script.includes('poddisruptionbudgets')) return '{"items":[]}\u001E{"items":[]}';
+    if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
+    if (script.startsWith(conditionsScript([]))) return world.conditions();
     if (script.includes('/readyz')) return world.isServing(machine) ? 'ok' : 'no';
     useSecrets(world);
     return encodeHost({ ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) }, askedBy(script), script.includes(LEDGER_STATE) ? ledgerAnswer(machine) : '');

@@ -14,6 +14,7 @@ import type { BeforeUpgrade } from './encode-upgrade.ts';
 import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';
 import { apiServerVersion } from './versions.ts';
+import type { ListedWorkloads } from './encode-workloads.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
@@ -54,6 +55,10 @@ export class SimWorld {
   obstacleTo: (text: string) => string | undefined = () => undefined;
   /** The members that the etcd of a node lists when an upgrade asks it. */
   listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
+  /** What the API lists for the judgement of drains. Steps do not change it. */
+  workloads: ListedWorkloads = {};
+  /** Answers the script that checks `spec.rollout.conditions`. */
+  conditions: () => string = () => '';
   /** What every node shows before an upgrade. */
   beforeUpgrade: BeforeUpgrade = { freeMebibytes: 20_480, apis: [] };
   /** The steps of the current plan. The simulation finds a script's actions by its step, because it does not run shell. */

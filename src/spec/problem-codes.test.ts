@@ -237,6 +237,13 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     upload(`recipients: [${RECIPIENT}, ¦${RECIPIENT.replace('14up', '14uq')}]`),
   ],
   'store-url-invalid': [upload('endpoint: ¦s3.example.com'), upload('endpoint: ¦ftp://s3.example.com')],
+  'seconds-invalid': [clusterText({ spec: 'rollout: { drain: { timeoutSeconds: ¦0 } }' }), clusterText({ spec: 'rollout: { conditionTimeoutSeconds: ¦86401 }' })],
+  'condition-invalid': ['Ready', 'delete', '"jsonpath=.status.phase=Running"', '"jsonpath={.a}{end}"'].map((state) =>
+    clusterText({ spec: `rollout: { conditions: [{ resource: pods, for: ¦${state} }] }` }),
+  ),
+  'condition-object-invalid': ['resource: ¦--all', 'resource: pods, name: ¦a/b', 'resource: pods, selector: ¦"a;b"'].map((objects) =>
+    clusterText({ spec: `rollout: { conditions: [{ ${objects}, for: condition=Ready }] }` }),
+  ),
   'region-invalid': [upload('region: ¦"eu central"')],
   'snapshots-invalid': [clusterText({ spec: 'backup: { keep: ¦0 }' }), clusterText({ spec: 'backup: { keep: ¦169 }' })],
   'port-invalid': [

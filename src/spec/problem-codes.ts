@@ -221,6 +221,9 @@ export const problemCodes = {
     'an upgrade makes that many workers unavailable at the same time',
     'a whole number from 1 without quotes, or a percentage from 1% to 100%',
   ),
+  'seconds-invalid': form('is not a time limit', 'every wait of a run must end', 'a whole number of seconds, at most 86400'),
+  'condition-invalid': form('is not the state of an object', 'kubewright compares each object with it', 'condition=Ready, or jsonpath={.status.phase}=Running'),
+  'condition-object-invalid': form('does not name objects', 'kubewright passes it to kubectl get', 'a type like statefulsets, a name like db, or a selector like app=db'),
   'pool-unknown': error('a node has an unknown pool', 'the node would get no settings from it', 'write the name of a pool under spec.pools, or add the pool'),
 
   'proxy-url-invalid': form(

@@ -33,6 +33,8 @@ import { resolveMachines } from './resolve-machines.ts';
 import { withExposedMetrics } from './exposed-metrics.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
+||||||| parent of 39d5f97e (Judge what drains, removals and kubelet restarts do to workloads)
+import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
 
 const ENDPOINT_PORT = 7443;
 const DNS_INDEX = 10;
@@ -111,6 +113,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
     registries: resolveRegistries(spec.registries),
     ...resolveMachines(spec),
+    ...resolveWorkloadKeys(spec.rollout),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
   };
 }

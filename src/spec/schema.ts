@@ -12,6 +12,8 @@ import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRe
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
+||||||| parent of 39d5f97e (Judge what drains, removals and kubelet restarts do to workloads)
+import { workloadKeys } from './rollout-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -84,6 +86,7 @@ const rollout = z.strictObject({
         .describe('how many workers an upgrade may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible'),
     })
     .prefault({}),
+  ...workloadKeys,
 });
 
 const pool = z.strictObject({

@@ -14,13 +14,13 @@ interface NodeState {
 const KUBECTL = `#!/bin/sh
 for last; do :; done
 case "$*" in
-  *' rollout '*) ;;
+  *' rollout '* | *' get pods '* | *' volumeattachments '*) ;;
   *annotations*) cat mark ;;
   *unschedulable*) [ ! -e cordoned ] || printf true ;;
   *' annotate '*=*) printf %s "\${last#*=}" > mark ;;
   *' annotate '*) : > mark ;;
   *' uncordon '*) rm -f cordoned ;;
-  *' drain '*) cp mark mark-at-drain; : > cordoned; [ ! -e blocked ] ;;
+  *' drain '*) cp mark mark-at-drain; : > cordoned; [ ! -e blocked ] || { echo 'cannot delete Pods that declare no controller' >&2; exit 1; } ;;
   *) echo "unexpected: $*" >&2; exit 2 ;;
 esac
 `;

@@ -4,29 +4,24 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Word } from '../../shell/quote.ts';
 import { quote } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from './addon-rollouts-shell.ts';
+import type { DrainPolicy } from '../../model/rollout.ts';
+import { DEFAULT_DRAIN } from '../../model/rollout.ts';
+import type { Eviction } from './evict-shell.ts';
+import { DELETE_SECONDS, drainCommand, evictShell } from './evict-shell.ts';
+import { TELL, awaitDetached } from './node-pods-shell.ts';
 
-/** Evicts the pods of workloads from a node that leaves, one by one, within their disruption budgets. */
-export interface NodeDrainedAction {
+/** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
+export interface NodeDrainedAction extends Eviction {
   readonly kind: 'node-drained';
-  readonly node: string;
-  /** The kubelet never confirms that a pod has ended. It is silent, or it runs on a control plane without an etcd member, and talks only to the API server there. */
-  readonly isCutOff?: true;
+  /** The node stays cordoned as if a person had done it, so no later run uncordons it. Nothing shows that such a drain has happened. */
+  readonly stays?: true;
+  /** If absent, `DEFAULT_DRAIN`. */
+  readonly policy?: DrainPolicy;
 }
-
-/** Time for all pods together. Some work for long after SIGTERM. */
-const DRAIN_SECONDS = 600;
-
-/** Waits for an evicted pod only until its grace period is over. */
-const UNCONFIRMED = '--skip-wait-for-delete-timeout=1';
-
-const drain = (node: string, timeout: Word, isCutOff = false): string =>
-  kubectl('drain', node, '--ignore-daemonsets', '--delete-emptydir-data', timeout, ...(isCutOff ? [UNCONFIRMED] : []));
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
 export const markShell = (node: string, mark: string): string => kubectl('annotate', 'node', node, '--overwrite', `${DRAINED_ANNOTATION}${mark === '' ? '-' : `=${mark}`}`);
@@ -45,29 +40,42 @@ export function withDrained(view: View, node: string, closed: (now: NodeFact) =>
   });
 }
 
+const TIMED_OUT = { stop: '', delete: ', and then delete those that stay', leave: ', as far as they can' } as const;
+
+function drainShell(action: NodeDrainedAction): string {
+  const { node, isCutOff, stays, policy = DEFAULT_DRAIN } = action;
+  return [
+    AWAIT_COREDNS,
+    TELL,
+    `is_cordoned() { [ "$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})" = true ]; }`,
+    evictShell(action, policy),
+    `mark=$(${readMarkShell(node)})`,
+    `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
+    // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node. If a person cordoned it, it stays
+    // cordoned.
+    `case $was/$mark in true/ | true/cordoned-before) end=cordoned-before ;; *) end=true; ${markShell(node, 'begun')} ;; esac`,
+    `evict || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ${markShell(node, '')}; } > /dev/null; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
+    // A kubelet that is cut off confirms no unmounts. The volumes are released after its machine has stopped.
+    ...(isCutOff === true ? [] : [awaitDetached(node, policy.volumeTimeoutSeconds)]),
+    stays === true ? markShell(node, '') : `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
+  ].join('\n');
+}
+
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
-  words: ({ node }) => `move the pods of ${node} to other nodes`,
-  details: ({ node, isCutOff }) => ({ command: drain(node, `--timeout=${DRAIN_SECONDS}s`, isCutOff) }),
+  words: ({ node, ends, policy = DEFAULT_DRAIN }) =>
+    `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}${ends === undefined ? '' : `, and end ${ends.join(', ')}`}`,
+  details: (action) => ({ command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`) }),
+  subject: ({ node }) => ({ node, advice: 'fix what keeps these pods, or change spec.rollout.drain' }),
   probes: () => [],
-  progress: ({ node }, reading) => {
+  progress: ({ node, stays }, reading) => {
     const fact = reading.read(hasPodsKey(node));
     if (fact.state !== 'known') return 'unknown';
-    return fact.value ? 'absent' : 'done';
+    return fact.value || stays === true ? 'absent' : 'done';
   },
-  lasts: () => ({ mostSeconds: DRAIN_SECONDS }),
-  script: ({ node, isCutOff }) => ({
-    shell: [
-      AWAIT_COREDNS,
-      `mark=$(${readMarkShell(node)})`,
-      `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
-      // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node. If a person cordoned it, it stays
-      // cordoned.
-      `if [ "$was" = true ] && [ -z "$mark" ]; then end=cordoned-before; else end=true; ${markShell(node, 'begun')}; fi`,
-      `${drain(node, timeFlag('--timeout', DRAIN_SECONDS), isCutOff)} || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ${markShell(node, '')}; }; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
-      `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
-    ].join('\n'),
-    inputs: [],
+  lasts: ({ policy: { timeoutSeconds, volumeTimeoutSeconds, podsThatStay } = DEFAULT_DRAIN }) => ({
+    mostSeconds: timeoutSeconds + volumeTimeoutSeconds + (podsThatStay === 'delete' ? DELETE_SECONDS : 0),
   }),
+  script: (action) => ({ shell: drainShell(action), inputs: [] }),
   startsPods: true,
   predict: ({ node }, view) => withDrained(view, node, () => ({ isCordoned: true })),
 };

@@ -5,6 +5,7 @@ import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { markShell, withDrained } from './node-drained.ts';
+import { HAS_ENDED, READ_POD, TELL, WARN_OF_FINALIZERS, awaitDetached, listPods } from './node-pods-shell.ts';
 
 /**
  * Lets the pods and volumes of a dead node start elsewhere. Kubernetes would wait forever for its kubelet, unless the node has the taint out-of-service. With
@@ -23,15 +24,19 @@ const FREE_WITHIN_SECONDS = 300;
 
 const taint = (node: string): string => kubectl('taint', 'node', node, '--overwrite', `${TAINT.key}=${TAINT.value}:${TAINT.effect}`);
 
-/** A toleration without a key tolerates every taint. Such pods stay until the Node object is deleted. */
-const PODS =
-  'go-template={{range .items}}{{$stays := false}}{{range .spec.tolerations}}{{if not .key}}{{$stays = true}}{{end}}{{end}}{{if not $stays}}pod {{.metadata.namespace}}/{{.metadata.name}} {{end}}{{end}}';
-const volumesOn = (node: string): string => `go-template={{range .items}}{{if eq .spec.nodeName ${JSON.stringify(node)}}}volume {{.metadata.name}} {{end}}{{end}}`;
+/** Pods that tolerate the taint stay until the Node object is deleted. A pod that was deleted by force has ended, even if a finalizer keeps its object. */
+const HOLDING = `holding() {
+  printf '%s\\n' "$pods" | while ${READ_POD}; do
+    [ "$taint" != obeys ] || [ "$sort" = static ] || ${HAS_ENDED} || printf ' pod %s' "$pod"
+  done
+}`;
 
 export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
   words: ({ node }) => `let the pods and volumes of ${node}, which is down, start elsewhere`,
   details: ({ node }) => ({ command: taint(node) }),
+  subject: ({ node }) => ({ node, advice: 'check the controller manager, or delete these pods with kubectl delete pod --force' }),
   probes: () => [],
+  lasts: () => ({ mostSeconds: 2 * FREE_WITHIN_SECONDS }),
   progress: ({ node }, reading) => {
     const fact = reading.read(clusterKey(`${node} has pods to release`, ({ nodes }) => nodes[node] !== undefined && !isReleased(nodes[node]), String));
     if (fact.state !== 'known') return 'unknown';
@@ -41,12 +46,15 @@ export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
     // An earlier run may have deleted the node without knowing its end.
     shell: `[ -n "$(${kubectl('get', 'node', node, '--ignore-not-found', '-o', 'name')})" ] || exit 0
 ${taint(node)}
-held() { ${kubectl('get', 'pods', '-A', '--field-selector', `spec.nodeName=${node}`, '-o', PODS)} && ${kubectl('get', 'volumeattachments', '-o', volumesOn(node))}; }
-left=${limit(FREE_WITHIN_SECONDS)}
-while held=$(held) || held='pods or volumes that the API server did not list'; [ -n "$held" ]; do
-  [ "$left" -gt 0 ] || { printf '%s still holds %s\n' ${quote(node)} "$held"; exit 1; }
-  left=$((left - 2)); sleep 2
+${TELL}
+${HOLDING}
+until=$(($(date +%s) + ${limit(FREE_WITHIN_SECONDS)}))
+while pods=$(${listPods(node)}) && held=$(holding) || held=' pods that the API server did not list'; [ -n "$held" ]; do
+  [ "$(date +%s)" -lt "$until" ] || { printf '%s still holds%s. The controller manager has not deleted them\\n' ${quote(node)} "$held"; exit 1; }
+  tell "the controller manager to delete$held"; sleep 2
 done
+${WARN_OF_FINALIZERS}
+${awaitDetached(node, FREE_WITHIN_SECONDS)}
 ${markShell(node, 'true')}`,
     inputs: [],
   }),

@@ -1,5 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Consent } from './consents.ts';
+import { isOfWorkloads } from './workload-consents.ts';
 
 /** An operation that cannot be undone. If nobody is asked, the user must name what it destroys: `--allow CODE=NAME`. */
 export interface NamedConsent {
@@ -25,6 +26,6 @@ export function expectNamed(consent: NamedConsent, allowed: readonly Consent[], 
 /** Throws `usage` if the user has named another cluster, which was probably meant. For commands that take no other consents. */
 export function refuseOtherNames(consent: NamedConsent, allowed: readonly Consent[], { command, again }: { readonly command: string; readonly again: string }): void {
   const { code, names } = consent;
-  if (allowed.every((given) => given.code === code && names.some((name) => name === given.node))) return;
+  if (allowed.every((given) => isOfWorkloads(given) || (given.code === code && names.some((name) => name === given.node)))) return;
   throw new AppError('usage', `${command} accepts only --allow ${code}=${names.join(', ')}, the cluster of the file`, { hint: `run ${again} ${confirmingFlags(consent)}` });
 }

@@ -90,13 +90,18 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
   const { snapshot } = input;
 
   const answer = planDeploy({ ...input, aside, artifacts: artifactRefsOf(obtained, published) });
-  const { plan, refused, removals, unstarted, changes } = answer;
+  const { refused, removals, unstarted, changes } = answer;
   refuseWhatCannotBe(loaded, snapshot, answer);
-  checkWellFormed(plan, new Set(secrets.keys()));
-  await refuseUnallowed(answer, snapshot, { ...context, fleet });
+  checkWellFormed(answer.plan, new Set(secrets.keys()));
+  const { plan, workloads, allow } = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
 
-  const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted)];
-  const json = { ...toJson(cluster.wide.name, plan), changes: changesJson(changes), allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')) };
+  const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...allow];
+  const json = {
+    ...toJson(cluster.wide.name, plan),
+    changes: changesJson(changes),
+    allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
+    ...(workloads !== undefined && { workloads }),
+  };
   return { ...runnableFor(cluster, snapshot), fleet, loaded, consentsNeeded, given: secrets, plan, json, refused, snapshot, obtained, artifacts: filesOf(obtained) };
 }
 

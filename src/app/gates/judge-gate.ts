@@ -15,6 +15,7 @@ import { observeHost } from '../look/observe-fleet.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
+import { judgeConditions } from './judge-conditions.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({ open: false, why, details, mayOpen: true });
 
@@ -39,6 +40,8 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeEtcd(world, signal, (members) => sparedVerdict(members, gate));
     case 'etcd-agreed':
       return judgeAgreement(gate, world, signal);
+    case 'conditions-hold':
+      return judgeConditions(gate.conditions, world, signal);
     case 'node-ready':
       return judgeReady(gate.node, world, signal);
     case 'node-silent':

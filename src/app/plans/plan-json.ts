@@ -7,6 +7,7 @@ import { checkPlan } from '../../plan/check-plan.ts';
 import type { Content, Slot, SlotId, TextRef, Relied } from '../../plan/plan.ts';
 import { effectOf } from './step-effect.ts';
 import type { DeployPlan, DeployStep, Gate } from '../../planners/board/step-types.ts';
+import { conditionWords } from '../../facts/workloads/conditions.ts';
 
 /** Throws if the needs and slots of a plan do not fit, which is a defect. `given`: slots whose values come with the run. */
 export function checkWellFormed(plan: DeployPlan, given?: ReadonlySet<SlotId>): void {
@@ -64,6 +65,8 @@ function gateWords(gate: Gate): string {
       return `etcd keeps its quorum while the member of ${gate.node} restarts`;
     case 'etcd-agreed':
       return 'the members of etcd agree with each other and with the nodes';
+    case 'conditions-hold':
+      return gate.conditions.map(conditionWords).join('; ');
     case 'node-ready':
       return `the new node ${gate.node} is Ready`;
     case 'node-silent':

@@ -18,6 +18,7 @@ import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
 import type { RunnablePlan } from './runnable-plan.ts';
+import { judgeWorkloads } from '../workloads/judge-workloads.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -57,13 +58,10 @@ export async function lookAtWholeCluster(cluster: Cluster, probes: readonly Prob
 }
 
 /** Returns the plan, ready to run. Throws `refused` if there is an obstacle, or if the cluster rejects pods that the plan needs. */
-export async function wholeClusterPlan(
-  { cluster }: LoadedCluster,
-  { snapshot, asked }: WholeCluster,
-  plan: DeployPlan,
-  { fleet, purpose, signal }: SettleContext,
-): Promise<RunnablePlan> {
-  checkWellFormed(plan);
+export async function wholeClusterPlan({ cluster }: LoadedCluster, { snapshot, asked }: WholeCluster, drafted: DeployPlan, context: SettleContext): Promise<RunnablePlan> {
+  const { fleet, purpose, signal } = context;
+  checkWellFormed(drafted);
+  const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
   if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   return {
     ...runnableFor(cluster, snapshot),
@@ -71,7 +69,7 @@ export async function wholeClusterPlan(
     controlPlanes: controlPlaneIds(cluster.nodes).filter((hostId) => snapshot.cluster.state === 'known' && hostId in snapshot.cluster.value.nodes),
     fleet,
     plan,
-    json: toJson(cluster.wide.name, plan),
+    json: { ...toJson(cluster.wide.name, plan), ...(workloads !== undefined && { workloads }) },
     refused: [],
     snapshot,
     artifacts: new Map(),

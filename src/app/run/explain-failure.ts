@@ -37,7 +37,7 @@ export interface FailureWorld {
 /** Looks at the nodes of a failure and, through a control plane, at the cluster. If nothing is seen in time, the error stays as it is. */
 export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEADLINE_MS) }: FailureWorld): Explainer {
   const look: Explainer['look'] = (hostId, error, signal) => {
-    if (!isAboutNode(error)) return undefined;
+    if (error.found !== undefined || !isAboutNode(error)) return undefined;
     const inTime = AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);
     const looks = new Map<HostId, Promise<TroubleFacts | undefined>>();
     const lookOnce = (node: HostId): Promise<TroubleFacts | undefined> => {

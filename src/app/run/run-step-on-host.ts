@@ -13,6 +13,7 @@ import type { DeployStep } from '../../planners/board/step-types.ts';
 import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
+import { OWN_WORDS } from '../../util/own-words.ts';
 
 /** Time for a step, in addition to the waits that its actions declare. These must end first, because an action undoes its change when its wait fails. */
 const STEP_DEADLINE_MS = 15 * 60_000;
@@ -150,6 +151,14 @@ function failure(hostId: HostId, step: DeployStep, { index, exitCode, tail }: { 
   const planned = step.actions[index];
   const what = planned === undefined ? 'its script' : kindOf(planned.action).words();
   if (exitCode === DRIFTED_EXIT) return new AppError('drifted', `${hostId}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`, { retry: 'safe' });
+  const subject = planned && kindOf(planned.action).subject();
+  if (subject !== undefined)
+    return new AppError('step-failed', `could not ${what}`, {
+      retry: 'safe',
+      details: tail.filter((line) => !line.startsWith(OWN_WORDS)),
+      hint: `${subject.advice}. Then run the command again`,
+      found: { code: 'pods-stay', node: subject.node },
+    });
   return new AppError('step-failed', `${what}: exit code ${exitCode} on ${hostId}`, {
     retry: 'safe',
     details: tail,

@@ -3,6 +3,7 @@ import type { Disruption } from '../../actions/disruption.ts';
 import type { Reported } from '../../model/reported.ts';
 import type { HostId, Plan, Planned, Step } from '../../plan/plan.ts';
 import type { DraftNeed } from './step-handle.ts';
+import type { RolloutCondition } from '../../model/rollout.ts';
 
 /** A condition judged on fresh facts. */
 export type Gate =
@@ -16,6 +17,8 @@ export type Gate =
   | { readonly gate: 'etcd-agreed'; readonly nodes: readonly string[]; readonly registered: readonly string[]; readonly deadlineMs: number }
   /** The cluster hears neither from the kubelet of this node nor from its etcd member, so nothing there can still write to its volumes. */
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
+  /** The user's objects have the states that `spec.rollout.conditions` names. */
+  | { readonly gate: 'conditions-hold'; readonly conditions: readonly RolloutCondition[]; readonly deadlineMs: number }
   /** This new node is Ready. */
   | { readonly gate: 'node-ready'; readonly node: string; readonly deadlineMs: number }
   /** The node has its own identity everywhere. */

@@ -24,11 +24,7 @@ function ofKubeconfigs(board: DraftBoard, { node, role }: Removal, nodes: readon
 
 function ofRejoin(board: DraftBoard, node: string, successor: ClusterNode): readonly string[] {
   const lost = board.read(undefined, lostKey(node, successor)) ?? [];
-  return [
-    ...(lost.length === 0 ? [] : [`${node} loses what the cluster file does not have: ${lost.join(', ')}`]),
-    // kubewright does not read PersistentVolumes, so it cannot name them.
-    ...(successor.name === node ? [] : [`if there are local volumes that are bound to the name ${node}, their pods cannot start afterwards. Check them with kubectl describe pv`]),
-  ];
+  return lost.length === 0 ? [] : [`${node} loses what the cluster file does not have: ${lost.join(', ')}`];
 }
 
 /** Labels and taints of the Node object that the new one will not have. */

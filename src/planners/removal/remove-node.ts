@@ -20,6 +20,9 @@ import { planMachineReset } from '../reset/plan-machine-reset.ts';
 import { resetProbes } from '../reset/plan-reset.ts';
 import { QUORUM_DEADLINE_MS, controlPlanesBut, goal } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
+import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import type { RolloutRules } from '../maintenance/drain-drafts.ts';
+import { conditionsDraft, drainDraft } from '../maintenance/drain-drafts.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
@@ -59,10 +62,13 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
 }
 
 const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+const isUntouchedKey = (node: string): FactKey<View, boolean> =>
+  clusterKey(`${node} is Ready and not drained`, ({ nodes }) => nodes[node]?.isReady === true && !(DRAINED_ANNOTATION in nodes[node].annotations), String);
 
 /** Steps of the plan that every removal relies on. */
 export interface RemovalBasis {
   readonly notes: QuorumNotes;
+  readonly rules: RolloutRules;
   /** Saves etcd. It is offered, and planned before the first member leaves. */
   readonly saved: SomeStep;
   /** Records the machines that stay as they are. */
@@ -108,19 +114,18 @@ const NO_TAKERS: PodTakers = { members: [], labels: new Map(), addons: [] };
  * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
  * plugin yet.
  */
-function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: readonly DraftNeed[], takers: PodTakers): StepHandle {
+function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: readonly DraftNeed[], { takers = NO_TAKERS, rules }: RemovalOrder): StepHandle {
   const unawaited = unawaitedNodes(board, takers.members);
   const labels = after(...[...takers.members, ...unawaited].map((name) => takers.labels.get(name)).filter(isPlanned));
   const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
   // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
   const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))]))] : [];
-  return board.add({
-    id: `${node}/drain`,
-    title: `drain ${node}`,
-    on: { anyOf: controlPlanesBut(hostId) },
-    needs: [...needs, ...first],
-    actions: [goal({ kind: 'node-drained', node, ...(health !== 'healthy' && { isCutOff: true }) })],
-  });
+  // The conditions may not hold because of this node, if it is sick or an earlier run has begun to drain it.
+  const conditions = conditionsDraft(rules, `${node}/conditions-for-removal`, node);
+  const isAwaited = conditions !== undefined && health === 'healthy' && board.read(undefined, isUntouchedKey(node)) === true;
+  const held = isAwaited ? board.offerMeans({ ...conditions, needs: [...needs, ...first] }) : undefined;
+  const drain = drainDraft(rules, { id: `${node}/drain`, node, pool: controlPlanesBut(hostId), ...(health !== 'healthy' && { isCutOff: true }) });
+  return board.add({ ...drain, needs: [...needs, ...first, ...after(held)] });
 }
 
 /**
@@ -129,12 +134,12 @@ function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: 
  * member goes first, and its pods are freed once nothing runs on its machine.
  */
 export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalOrder): RemovalSteps {
-  const { needs, beforeDrain = needs, takers = NO_TAKERS, notes, saved } = order;
+  const { needs, beforeDrain = needs, notes, saved } = order;
   if (!mayLeave(board, removal, notes)) return { removal };
   const { node, hostId, health, successor } = removal;
   const others = { anyOf: controlPlanesBut(hostId) } as const;
   const hasMachine = hostTraces(board.reading(hostId)) === 'some';
-  const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, takers) : undefined;
+  const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
   const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
   const rejoins = successor !== undefined && hostId === toHostId(successor);
   const reset = hasMachine ? planMachineReset(board, { node, hostId, needs: [...needs, ...after(drain, member?.step)], rejoins }).step : undefined;

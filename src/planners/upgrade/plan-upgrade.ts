@@ -14,8 +14,8 @@ import { hasOtherVersion, runsOtherKubelet } from './other-versions.ts';
 import { offerSnapshot } from './save-etcd.ts';
 import { upgradeAddons } from './upgrade-addons.ts';
 import { hasNewPods, proveAgain, upgradeControlPlane, refuseUpgrade } from './upgrade-control-plane.ts';
-import { upgradeKubelet } from './upgrade-kubelet.ts';
-import { upgradeWorkers } from './upgrade-workers.ts';
+import { kubeletUpgrade } from './upgrade-kubelet.ts';
+import { rollOut } from '../maintenance/roll-out.ts';
 
 /** What the user has chosen for an upgrade. */
 export interface UpgradeChoices {
@@ -49,7 +49,7 @@ export function planUpgrade(planning: Planning, contexts: readonly NodeContext[]
   const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
   upgradeAddons(planning, contexts, turns, controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
   const workers = members.filter((context) => !isControlPlane(context) && (until === undefined || context.node.name === until));
-  upgradeWorkers(planning, workers, turns, rollout);
+  rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
   return turns.last().length > 0 ? turns.last() : ends;
 }
 
@@ -74,7 +74,8 @@ function upgradeControlPlanes(planning: Planning, controlPlanes: readonly NodeCo
   for (const context of controlPlanes) bridgeEtcd(planning, context, turns);
   for (const context of controlPlanes) {
     upgradeControlPlane(planning, context, { turns, gates: [agreementGate(planning, controlPlanes)], isFirst: context === controlPlanes[0] });
-    upgradeKubelet(planning, context, { turns, pool: controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name) });
+    const pool = controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name);
+    rollOut(planning, { ...kubeletUpgrade(planning), contexts: [context], groups: [], turns, pool });
     const [last] = turns.last();
     if (unfinished.includes(context)) proveAgain(planning, context, turns);
     else if (last !== proven && isPlanned(last)) turns.addMeans(identityProof(context, 'prove-upgrade'));

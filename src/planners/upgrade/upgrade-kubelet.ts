@@ -4,58 +4,57 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { minorsBetween } from '../../model/kubernetes-version.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
-import { returnDraft } from '../nodes/plan-node-settings.ts';
+import type { Rollout } from '../maintenance/roll-out.ts';
 import { kubeletPrograms, runtimeActions } from '../machine/prepare.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { hostIdOfNode } from '../deploy/planning.ts';
 import { goal, means } from '../board/step-types.ts';
-import type { Pool } from '../board/step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from './other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 
-interface KubeletTurn {
-  readonly turns: Turns;
-  /** The control planes that can drain the node. */
-  readonly pool: Pool;
+/**
+ * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew
+ * Policy").
+ */
+export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'work'> {
+  const { board, wide } = planning;
+  return {
+    purpose: 'upgrade',
+    isDue: (context) => runsOtherKubelet(planning, context),
+    drains: ({ node }) => minorsBetween(board.read(undefined, kubeletVersionKey(node.name)) ?? '', `v${wide.kubernetesVersion}`) !== 0,
+    work: (context, turns) => upgradeKubelet(planning, context, turns),
+  };
 }
 
-/**
- * Drafts the new runtime and kubelet of one node. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew Policy"). A
- * node that an interrupted run drained takes pods again before the next node has its turn.
- */
-export function upgradeKubelet(planning: Planning, context: NodeContext, { turns, pool }: KubeletTurn): void {
-  const { board, wide } = planning;
+/** Drafts the new runtime and kubelet of one node. */
+function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns): void {
+  const { wide } = planning;
   const { name, role } = context.node;
   const version = `v${wide.kubernetesVersion}`;
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
-  if (runsOtherKubelet(planning, context)) {
-    const isOtherMinor = minorsBetween(board.read(undefined, kubeletVersionKey(name)) ?? '', version) !== 0;
-    if (isOtherMinor) turns.add({ id: `${name}/drain`, title: `drain ${name}`, on: { anyOf: pool }, actions: [goal({ kind: 'node-drained', node: name })] });
-    // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
-    turns.add({
-      id: `${name}/upgrade-runtime`,
-      title: 'upgrade the container runtime',
-      on: { hostId: hostIdOfNode(context) },
-      disrupts,
-      actions: runtimeActions(planning, context),
-    });
-    turns.add({
-      id: `${name}/upgrade-kubelet`,
-      title: `upgrade the kubelet to ${version}`,
-      on: { hostId: hostIdOfNode(context) },
-      disrupts,
-      actions: [
-        ...(role === 'worker' ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })] : []),
-        ...kubeletPrograms(planning, context),
-        // An earlier run has upgraded this control plane, and the file has changed since. The new kubelet may not start with the old settings.
-        ...(role === 'control-plane' ? settingsReader(planning)(context) : []),
-        goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
-        goal({ kind: 'kubelet-version', node: name, version }),
-        ...(role === 'control-plane' ? [upgradeProof(planning, context)] : []),
-      ],
-    });
-  }
-  turns.add(returnDraft(name, `uncordon ${name}`, pool));
+  // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
+  turns.add({
+    id: `${name}/upgrade-runtime`,
+    title: 'upgrade the container runtime',
+    on: { hostId: hostIdOfNode(context) },
+    disrupts,
+    actions: runtimeActions(planning, context),
+  });
+  turns.add({
+    id: `${name}/upgrade-kubelet`,
+    title: `upgrade the kubelet to ${version}`,
+    on: { hostId: hostIdOfNode(context) },
+    disrupts,
+    actions: [
+      ...(role === 'worker' ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })] : []),
+      ...kubeletPrograms(planning, context),
+      // An earlier run has upgraded this control plane, and the file has changed since. The new kubelet may not start with the old settings.
+      ...(role === 'control-plane' ? settingsReader(planning)(context) : []),
+      goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
+      goal({ kind: 'kubelet-version', node: name, version }),
+      ...(role === 'control-plane' ? [upgradeProof(planning, context)] : []),
+    ],
+  });
 }

@@ -18,5 +18,5 @@ export function clearEtcd({ planning, cluster, contexts, staying, isRunning, lea
   const downMembers = planDownMembers(board, down, { notes, saved });
   const forgottenJoins = byNode(isRunning ? staying.filter((context) => !hasVotingRemains(planning, context)) : [], (context) => planForgottenJoin(planning, context));
   const departed = isRunning ? planDeparted(board, leaving.all, cluster.nodes) : undefined;
-  return { unstarted, forgottenJoins, removalBasis: { notes, saved, departed, downMembers } };
+  return { unstarted, forgottenJoins, removalBasis: { notes, rules: planning.wide, saved, departed, downMembers } };
 }

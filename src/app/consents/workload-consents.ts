@@ -1,0 +1,38 @@
+import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { parseConsent } from './consent-words.ts';
+import type { Consent, Consents } from './consents.ts';
+
+const SHOWN = 30;
+/** For more nodes, the flag without a node is easier to type. */
+const MOST_NAMED = 3;
+
+export const isOfWorkloads = ({ code }: Consent): boolean => (WORKLOAD_CODES as readonly string[]).includes(code);
+
+/** The `--allow` flags for these concerns. */
+export function workloadFlags(workloads: readonly NodeWorkloadsJson[]): readonly string[] {
+  const values = [...new Set(workloads.flatMap(({ concerns }) => concerns.flatMap(({ allow }) => allow ?? [])))];
+  return WORKLOAD_CODES.flatMap((code) => {
+    const own = values.filter((value) => value.startsWith(`${code}=`));
+    return (own.length > MOST_NAMED ? [code] : own).map((value) => `--allow ${value}`);
+  });
+}
+
+/** Throws `refused` with every pod and volume whose fate the user has not allowed. */
+export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], { allowed }: Consents): void {
+  const isAllowed = ({ code, node }: Consent): boolean => allowed.some((given) => given.code === code && (given.node ?? node) === node);
+  const open = workloads
+    .map((each) => ({ ...each, concerns: each.concerns.filter(({ allow }) => allow !== undefined && !isAllowed(parseConsent(allow))) }))
+    .filter(({ concerns }) => concerns.length > 0);
+  if (open.length === 0) return;
+  const effects = new Set(open.flatMap(({ concerns }) => concerns.map(({ effect }) => effect)));
+  const what = effects.has('loses-data') ? 'data would be lost on' : effects.has('cannot-move') ? 'some pods cannot move away from' : 'some pods would be ended on';
+  const lines = open.flatMap(({ node, concerns }) => concerns.map(({ object, why }) => `${node}: ${object}: ${why}`));
+  const tries = effects.has('cannot-move') ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay' : '';
+  throw new AppError('refused', `${what} ${nameRanges(open.map(({ node }) => node))}; nothing was changed`, {
+    details: lines.length > SHOWN ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`] : lines,
+    hint: `fix what is listed, or add ${workloadFlags(open).join(' ')}${tries}`,
+  });
+}

@@ -1,0 +1,29 @@
+import type { GateVerdict } from '../../engine/ports.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
+import type { RolloutCondition } from '../../model/rollout.ts';
+import type { ClusterReader } from '../look/cluster-reader.ts';
+import type { Fleet } from '../look/observe-fleet.ts';
+
+const TIMEOUT_MS = 120_000;
+/** Such conditions take minutes, and each look starts a kubectl for each. */
+const AGAIN_MS = 5000;
+
+const DETAILS = ['no further node was touched. Repair the workload, or change spec.rollout.conditions or conditionTimeoutSeconds'];
+
+/** Whether all of `spec.rollout.conditions` hold in one look. */
+export async function judgeConditions(
+  conditions: readonly RolloutCondition[],
+  { fleet, reader }: { readonly fleet: Fleet; readonly reader: ClusterReader },
+  signal: AbortSignal,
+): Promise<GateVerdict> {
+  const closed = (why: string): GateVerdict => ({ open: false, why, details: DETAILS, mayOpen: true, againMs: AGAIN_MS });
+  try {
+    const host = fleet.get(await reader.pick(signal, new Set()));
+    const unmet = unmetConditions(conditions, (await host?.read(conditionsScript(conditions), { signal, timeoutMs: TIMEOUT_MS })) ?? '');
+    return unmet.length === 0 ? { open: true } : closed(`this does not hold yet: ${unmet.join('; ')}`);
+  } catch (error) {
+    if (signal.aborted || !(error instanceof AppError)) throw error;
+    return closed(`the conditions could not be checked: ${error.message}`);
+  }
+}

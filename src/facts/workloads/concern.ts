@@ -1,0 +1,18 @@
+/**
+ * Values of `--allow`, for one node or for all.
+ * - `blocked-drain`: try a drain although a budget allows no disruption. An operator may lift the budget when it sees the cordon.
+ * - `pod-loss`: end pods that no controller starts again, or that a kubelet does not admit again.
+ * - `data-loss`: go on although data on the node is lost.
+ */
+export const WORKLOAD_CODES = ['blocked-drain', 'pod-loss', 'data-loss'] as const;
+export type WorkloadCode = (typeof WORKLOAD_CODES)[number];
+
+/** Something that maintenance does to a pod or a volume, and that its owner would want to know. */
+export interface Concern {
+  readonly effect: 'cannot-move' | 'nowhere-to-go' | 'ended' | 'loses-data' | 'delays';
+  /** `pod shop/web-1` or `volume pvc-1234`. */
+  readonly object: string;
+  readonly why: string;
+  /** The run needs this `--allow`. */
+  readonly needs?: WorkloadCode;
+}

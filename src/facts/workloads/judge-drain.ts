@@ -1,0 +1,113 @@
+import type { DrainPolicy } from '../../model/rollout.ts';
+import type { Concern } from './concern.ts';
+import { allowedBy, countingBudget, judgeEviction } from './evictions.ts';
+import type { NoPlace, Placement } from './placement.ts';
+import { ignoresCordon } from './placement.ts';
+import type { Budget, Pod } from './workload-facts.ts';
+import { hasEnded, idOf } from './workload-facts.ts';
+import type { WorkloadIndex } from './workload-index.ts';
+import { append } from './workload-index.ts';
+
+export interface Drain {
+  readonly node: string;
+  /** `evicts`: as `kubectl drain`. `releases`: the node is dead, so its pods are deleted whatever their budgets allow. */
+  readonly how: 'evicts' | 'releases';
+  /** Whether the node takes pods again afterwards. */
+  readonly returns: boolean;
+  /** See `Eviction`. */
+  readonly canWait: boolean;
+  readonly policy: DrainPolicy;
+}
+
+export interface DrainVerdict {
+  /** Pods whose replacements start on other nodes. */
+  readonly moves: readonly Pod[];
+  readonly concerns: readonly Concern[];
+  /** Pods that `kubectl drain` evicts only with `--force`. */
+  readonly unmanaged: readonly Pod[];
+}
+
+const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({ effect, object: `pod ${idOf(pod)}`, why });
+
+/** Judges the pods of a node with the filters of `kubectl drain` (kubectl/pkg/drain/filters.go), the eviction API, and the room on other nodes. */
+export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placement): DrainVerdict {
+  const isOrphan = ({ sort, namespace, controller }: Pod): boolean => sort === 'daemon' && !index.facts.daemonSets.has(`${namespace}/${controller?.name ?? ''}`);
+  const pods = index.podsOn(drain.node).filter((pod) => pod.sort === 'plain' || isOrphan(pod));
+  const running = pods.filter((pod) => !hasEnded(pod));
+  const unmanaged = running.filter((pod) => pod.controller === undefined || isOrphan(pod));
+  const live = running.filter(({ deleted }) => deleted === undefined);
+  // The largest first, as people pack.
+  const replaced = live.filter((pod) => !unmanaged.includes(pod)).toSorted((a, b) => (b.requests['memory'] ?? 0) - (a.requests['memory'] ?? 0));
+  const homeless = new Map(replaced.flatMap((pod) => [placement.place(pod)].flatMap((noPlace) => (noPlace === undefined ? [] : [[pod, noPlace] as const]))));
+  const blocked = drain.how === 'evicts' ? blockedPods(live, homeless, drain, index) : new Map<Pod, Concern>();
+  const concerns = [
+    ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),
+    ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
+    ...[...homeless].map(([pod, { why }]) => about(pod, 'nowhere-to-go', `${why}. It stays Pending${drain.returns ? ` until ${drain.node} takes pods again` : ''}`)),
+    ...live.flatMap((pod) => ofData(pod, drain, index)),
+    ...pods.flatMap((pod) => ofDelays(pod, drain)),
+  ];
+  return { moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)), concerns, unmanaged };
+}
+
+/** The pods of a dead node have ended already. */
+function lost(pod: Pod, { how }: Drain): Concern {
+  const concern = about(pod, 'ended', `${pod.controller === undefined ? 'no controller would' : 'its DaemonSet is gone, so nothing would'} start it again on another node`);
+  return how === 'evicts' ? { ...concern, needs: 'pod-loss' } : concern;
+}
+
+/** A pod that has nowhere to go uses its budget up for good. Then the other pods of that budget on the node stay. */
+function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, { canWait }: Drain, index: WorkloadIndex): ReadonlyMap<Pod, Concern> {
+  const blocked = new Map<Pod, Concern>();
+  const stranded = new Map<Budget, Pod[]>();
+  for (const pod of pods) {
+    const budgets = index.budgetsOf(pod);
+    const [concern, budget] = [judgeEviction(pod, { budgets, canWait }), countingBudget(pod, budgets)];
+    if (concern !== undefined) blocked.set(pod, concern);
+    else if (budget !== undefined && homeless.has(pod)) append(stranded, budget, pod);
+  }
+  for (const [budget, own] of stranded) {
+    const allowed = allowedBy(budget, true);
+    const why = `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, because their replacements cannot start`;
+    for (const pod of own.slice(allowed)) blocked.set(pod, { ...about(pod, 'cannot-move', why), ...(homeless.get(pod)?.isCertain === true && { needs: 'blocked-drain' }) });
+  }
+  return blocked;
+}
+
+/** The cluster file has decided what happens to such a pod, so the run needs no flag. */
+function withPolicy(pod: Pod, concern: Concern, { podsThatStay, timeoutSeconds }: DrainPolicy): Concern {
+  if (podsThatStay === 'stop') return concern;
+  const deed = podsThatStay === 'delete' ? 'kubewright deletes it' : 'kubewright goes on with it on the node';
+  return about(pod, podsThatStay === 'delete' ? 'ended' : 'cannot-move', `after ${timeoutSeconds} s, ${deed} (spec.rollout.drain.podsThatStay): ${concern.why}`);
+}
+
+/** Most emptyDir volumes hold caches and sockets. In a StatefulSet without claims, they hold its state. */
+function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): readonly Concern[] {
+  const isState = how === 'evicts' && pod.controller?.kind === 'StatefulSet' && pod.claims.length === 0;
+  const emptyDirs = about(pod, 'loses-data', `its emptyDir ${pod.emptyDirs.join(', ')} is deleted${isState ? ', and its StatefulSet has no other volume' : ''}`);
+  // A removal names these among the volumes of the node.
+  const unpinned = returns ? index.volumesOf(pod).filter(({ path, nodeTerms }) => path !== undefined && nodeTerms === undefined) : [];
+  return [
+    ...(pod.emptyDirs.length === 0 ? [] : [{ ...emptyDirs, ...(isState && { needs: 'data-loss' as const }) }]),
+    ...unpinned.map(({ name, path }) =>
+      about(pod, 'loses-data', `its volume ${name} is ${path} on whichever node it runs. Unless all nodes share that directory, the data stays on ${node}`),
+    ),
+  ];
+}
+
+/** The controller of Jobs removes its own finalizer at once. */
+const JOB_TRACKING = 'batch.kubernetes.io/job-tracking';
+
+function ofDelays(pod: Pod, { how, policy }: Drain): readonly Concern[] {
+  const finalizers = pod.finalizers.filter((name) => name !== JOB_TRACKING);
+  const held = `the finalizer ${finalizers.join(', ')} keeps its object. kubewright goes on once its containers have ended`;
+  const state = pod.deleted === undefined ? 'after its eviction' : `it was to be gone at ${pod.deleted}, but`;
+  const isEvicted = how === 'evicts' && !hasEnded(pod);
+  return [
+    ...(finalizers.length === 0 ? [] : [`${state} ${held}${pod.controller?.kind === 'StatefulSet' ? '. Its replacement starts only when the object is gone' : ''}`]),
+    ...(isEvicted && pod.graceSeconds > policy.timeoutSeconds
+      ? [`it may take ${pod.graceSeconds} s to end, and the drain waits ${policy.timeoutSeconds} s (spec.rollout.drain.timeoutSeconds)`]
+      : []),
+    ...(isEvicted && pod.sort === 'plain' && pod.controller !== undefined && ignoresCordon(pod) ? ['it tolerates the cordon, so its replacement may start on the same node'] : []),
+  ].map((why) => about(pod, 'delays', why));
+}

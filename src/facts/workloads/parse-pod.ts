@@ -1,0 +1,133 @@
+import { amountsOf, larger, plus } from './amounts.ts';
+import type { Amounts, AntiAffinity, LabelSelector, Labels, NodeTerm, Pod, Toleration } from './workload-facts.ts';
+
+export interface MetadataJson {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly labels?: Labels;
+  readonly annotations?: Labels;
+  readonly creationTimestamp?: string;
+  readonly deletionTimestamp?: string;
+  readonly finalizers?: readonly string[];
+  readonly ownerReferences?: readonly { readonly apiVersion: string; readonly kind: string; readonly name: string; readonly controller?: boolean }[];
+}
+
+interface ContainerJson {
+  readonly restartPolicy?: string;
+  readonly resources?: { readonly requests?: Labels };
+  readonly ports?: readonly { readonly hostPort?: number; readonly hostIP?: string; readonly protocol?: string }[];
+}
+
+interface AntiAffinityJson {
+  readonly labelSelector?: LabelSelector;
+  readonly namespaces?: readonly string[];
+  readonly namespaceSelector?: LabelSelector;
+  readonly topologyKey: string;
+}
+
+interface SpecJson {
+  readonly nodeName?: string;
+  readonly priority?: number;
+  readonly terminationGracePeriodSeconds?: number;
+  readonly containers?: readonly ContainerJson[];
+  readonly initContainers?: readonly ContainerJson[];
+  readonly resources?: { readonly requests?: Labels };
+  readonly overhead?: Labels;
+  readonly nodeSelector?: Labels;
+  readonly tolerations?: readonly Toleration[];
+  readonly affinity?: {
+    readonly nodeAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly NodeTerm[] } };
+    readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly AntiAffinityJson[] };
+  };
+  readonly volumes?: readonly { readonly name: string; readonly emptyDir?: { readonly medium?: string }; readonly persistentVolumeClaim?: { readonly claimName: string } }[];
+}
+
+interface ContainerStatusJson {
+  readonly state?: { readonly waiting?: { readonly reason?: string } };
+}
+
+interface StatusJson {
+  readonly phase?: string;
+  readonly qosClass?: string;
+  readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  readonly containerStatuses?: readonly ContainerStatusJson[];
+}
+
+export interface PodJson {
+  readonly metadata: MetadataJson;
+  readonly spec?: SpecJson;
+  readonly status?: StatusJson;
+}
+
+const MIRROR = 'kubernetes.io/config.mirror';
+const FAULTS: ReadonlySet<string> = new Set(['CrashLoopBackOff', 'ImagePullBackOff', 'ErrImagePull', 'CreateContainerConfigError']);
+const GRACE_SECONDS = 30;
+
+export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
+  const { name, namespace = '', labels = {}, finalizers = [] } = metadata;
+  const controller = metadata.ownerReferences?.find((owner) => owner.controller === true);
+  const isDaemon = controller?.kind === 'DaemonSet' && controller.apiVersion === 'apps/v1';
+  const { volumes = [] } = spec;
+  return {
+    namespace,
+    name,
+    node: spec.nodeName ?? '',
+    labels,
+    created: metadata.creationTimestamp ?? '',
+    controller: controller && { kind: controller.kind, name: controller.name },
+    sort: MIRROR in (metadata.annotations ?? {}) ? 'static' : isDaemon ? 'daemon' : 'plain',
+    ...stateOf(status),
+    deleted: metadata.deletionTimestamp,
+    finalizers,
+    graceSeconds: spec.terminationGracePeriodSeconds ?? GRACE_SECONDS,
+    priority: spec.priority ?? 0,
+    requests: requestsOf(spec),
+    ...constraintsOf(spec, namespace),
+    hostPorts: hostPortsOf(spec),
+    claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
+    emptyDirs: volumes.flatMap((volume) => (volume.emptyDir === undefined || (volume.emptyDir.medium ?? '') !== '' ? [] : [volume.name])),
+  };
+}
+
+function constraintsOf({ nodeSelector = {}, tolerations = [], affinity = {} }: SpecJson, namespace: string): Pick<Pod, 'nodeSelector' | 'nodeTerms' | 'tolerations' | 'antiAffinity'> {
+  return {
+    nodeSelector,
+    nodeTerms: affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,
+    tolerations,
+    antiAffinity: (affinity.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term) => antiAffinityOf(term, namespace)),
+  };
+}
+
+function stateOf({ phase = '', qosClass = '', conditions = [], containerStatuses = [] }: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
+  return {
+    phase,
+    qos: qosClass,
+    isReady: conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
+    fault: containerStatuses.map(({ state }) => state?.waiting?.reason ?? '').find((reason) => FAULTS.has(reason)),
+  };
+}
+
+/** As `PodRequests` of component-helpers. Sidecars run next to all later containers, and other init containers run alone. Requests of the whole pod have precedence. */
+function requestsOf({ containers = [], initContainers = [], resources, overhead }: SpecJson): Amounts {
+  let sidecars: Amounts = {};
+  let atStart: Amounts = {};
+  for (const container of initContainers) {
+    const now = plus(sidecars, amountsOf(container.resources?.requests));
+    if (container.restartPolicy === 'Always') sidecars = now;
+    atStart = larger(atStart, now);
+  }
+  const running = containers.reduce((sum, container) => plus(sum, amountsOf(container.resources?.requests)), sidecars);
+  return { ...plus({ ...larger(running, atStart), ...amountsOf(resources?.requests) }, amountsOf(overhead)), pods: 1 };
+}
+
+/** The labels of namespaces are not read. A term that selects namespaces counts for the pod's own one only if it selects all. */
+function antiAffinityOf({ labelSelector, namespaces = [], namespaceSelector, topologyKey }: AntiAffinityJson, own: string): readonly AntiAffinity[] {
+  const isOwn = namespaceSelector === undefined ? namespaces.length === 0 : Object.keys(namespaceSelector).length === 0;
+  return labelSelector === undefined ? [] : [{ selector: labelSelector, namespaces: [...new Set([...namespaces, ...(isOwn ? [own] : [])])], topologyKey }];
+}
+
+function hostPortsOf({ containers = [] }: SpecJson): Pod['hostPorts'] {
+  return containers.flatMap(({ ports = [] }) =>
+    ports.flatMap(({ hostPort = 0, hostIP = '', protocol = 'TCP' }) => (hostPort === 0 ? [] : [{ port: `${hostPort}/${protocol}`, address: hostIP === '0.0.0.0' ? '' : hostIP }])),
+  );
+}

@@ -1,0 +1,129 @@
+export type Labels = Readonly<Record<string, string>>;
+
+/** By the name of a resource: `cpu` in thousandths, the others in bytes or pieces. */
+export type Amounts = Readonly<Record<string, number>>;
+
+export interface Requirement {
+  readonly key: string;
+  readonly operator: string;
+  readonly values?: readonly string[];
+}
+
+export interface LabelSelector {
+  readonly matchLabels?: Labels;
+  readonly matchExpressions?: readonly Requirement[];
+}
+
+/** A node must meet all requirements of one term. */
+export interface NodeTerm {
+  readonly matchExpressions?: readonly Requirement[];
+  readonly matchFields?: readonly Requirement[];
+}
+
+export interface Toleration {
+  readonly key?: string;
+  readonly operator?: string;
+  readonly value?: string;
+  readonly effect?: string;
+}
+
+export interface NodeTaint {
+  readonly key: string;
+  readonly value?: string;
+  readonly effect: string;
+}
+
+/** The pod may not run where a selected pod runs, among nodes with the same value of `topologyKey`. */
+export interface AntiAffinity {
+  readonly selector: LabelSelector;
+  readonly namespaces: readonly string[];
+  readonly topologyKey: string;
+}
+
+/** The fields of a pod that matter for maintenance. */
+export interface Pod {
+  readonly namespace: string;
+  readonly name: string;
+  /** Empty while it is not scheduled. */
+  readonly node: string;
+  readonly labels: Labels;
+  /** RFC 3339, UTC. */
+  readonly created: string;
+  /** The owner that is marked as its controller. Other owners do not start a pod again. */
+  readonly controller: { readonly kind: string; readonly name: string } | undefined;
+  /** `daemon`: of a DaemonSet of Kubernetes itself. `static`: the mirror of a static pod. */
+  readonly sort: 'daemon' | 'static' | 'plain';
+  readonly phase: string;
+  readonly isReady: boolean;
+  /** Why a container does not start, if waiting rarely helps: `CrashLoopBackOff`. */
+  readonly fault: string | undefined;
+  /** The end of its grace period, if it was deleted. RFC 3339, UTC. */
+  readonly deleted: string | undefined;
+  readonly finalizers: readonly string[];
+  readonly graceSeconds: number;
+  readonly priority: number;
+  readonly qos: string;
+  /** Includes `pods: 1`. */
+  readonly requests: Amounts;
+  readonly nodeSelector: Labels;
+  /** Undefined if it has no required node affinity. */
+  readonly nodeTerms: readonly NodeTerm[] | undefined;
+  readonly tolerations: readonly Toleration[];
+  readonly antiAffinity: readonly AntiAffinity[];
+  readonly hostPorts: readonly { readonly port: string; readonly address: string }[];
+  /** Names of its PersistentVolumeClaims. */
+  readonly claims: readonly string[];
+  /** Names of its emptyDir volumes on disk. */
+  readonly emptyDirs: readonly string[];
+}
+
+/** A PodDisruptionBudget. */
+export interface Budget {
+  readonly namespace: string;
+  readonly name: string;
+  /** Without one, it selects no pod. An empty one selects all of the namespace (policy/v1). */
+  readonly selector: LabelSelector | undefined;
+  readonly evictsUnready: boolean;
+  readonly disruptionsAllowed: number;
+  readonly expectedPods: number;
+  readonly currentHealthy: number;
+  readonly desiredHealthy: number;
+}
+
+/** A PersistentVolume that holds data: it has a claim, or had one and was kept. */
+export interface Volume {
+  readonly name: string;
+  /** `namespace/name`. */
+  readonly claim: string;
+  /** The directory or device on a node, for the types `local` and `hostPath`. */
+  readonly path: string | undefined;
+  /** Undefined if every node can use it. */
+  readonly nodeTerms: readonly NodeTerm[] | undefined;
+}
+
+/** A node as a place for pods. */
+export interface Place {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly taints: readonly NodeTaint[];
+  readonly isCordoned: boolean;
+  /** kubewright has drained it, or has begun to. */
+  readonly isMarked: boolean;
+  readonly capacity: Amounts;
+  /** Undefined for a node that has not joined yet. */
+  readonly allocatable: Amounts | undefined;
+}
+
+/** The workloads of a cluster. */
+export interface WorkloadFacts {
+  readonly nodes: readonly Place[];
+  readonly pods: readonly Pod[];
+  readonly budgets: readonly Budget[];
+  readonly volumes: readonly Volume[];
+  /** `namespace/name`. */
+  readonly daemonSets: ReadonlySet<string>;
+}
+
+export const idOf = ({ namespace, name }: Pick<Pod, 'namespace' | 'name'>): string => `${namespace}/${name}`;
+
+export const hasEnded = ({ phase }: Pick<Pod, 'phase'>): boolean => phase === 'Succeeded' || phase === 'Failed';

@@ -1,0 +1,97 @@
+import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import type { RolloutGroup } from '../../model/rollout.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import type { Pool } from '../board/step-types.ts';
+import { CONTROL_PLANES } from '../board/step-types.ts';
+import type { Turns } from '../board/turns.ts';
+import { returnDraft } from '../nodes/plan-node-settings.ts';
+import { batchesOf } from './batches.ts';
+import type { WorkerState } from './batches.ts';
+import type { RolloutRules } from './drain-drafts.ts';
+import { conditionsDraft, drainDraft } from './drain-drafts.ts';
+
+const ZONE = 'topology.kubernetes.io/zone';
+
+const statesKey = clusterKey(
+  'zones and states of the nodes',
+  ({ nodes }): readonly (readonly [string, WorkerState])[] =>
+    Object.values(nodes).map(({ name, labels, annotations, isReady }) => [name, { zone: labels[ZONE] ?? '', isReady, isDrained: DRAINED_ANNOTATION in annotations }]),
+  (states) => `${states.length} nodes`,
+);
+
+/** Work that disturbs the pods of a node. */
+export interface Rollout {
+  /** One word for the ids of the steps, because a plan may drain a node for several purposes. */
+  readonly purpose: string;
+  /** Nodes of the cluster. Control planes take their turns in this order. */
+  readonly contexts: readonly NodeContext[];
+  readonly groups: readonly RolloutGroup[];
+  /** Work on control planes gets the gates of these turns. */
+  readonly turns: Turns;
+  /** Whether the node still needs the work. */
+  readonly isDue: (context: NodeContext) => boolean;
+  /** Whether its pods must move first. Default: yes. */
+  readonly drains?: (context: NodeContext) => boolean;
+  /** Drafts the work. Its last step must end when the node can run pods. */
+  readonly work: (context: NodeContext, turns: Turns) => void;
+  /** The control planes that drain and uncordon. Default: all. */
+  readonly pool?: Pool;
+}
+
+interface Scope {
+  readonly board: DraftBoard;
+  readonly wide: RolloutRules;
+}
+
+/**
+ * Drafts work on one control plane after another, and then on the workers in batches. A batch waits for the user's conditions. Each of its nodes is drained, gets the work,
+ * and is uncordoned unless a person had cordoned it. Nodes that an interrupted run drained come first, even if their work is done.
+ */
+export function rollOut(scope: Scope, rollout: Rollout): void {
+  const { contexts, groups, turns } = rollout;
+  const states = new Map(scope.board.read(undefined, statesKey));
+  const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true;
+  const due = new Set(contexts.filter((context) => rollout.isDue(context)));
+  const todo = contexts.filter((context) => due.has(context) || isDrained(context));
+  const controlPlanes = todo.filter(({ node }) => node.role === 'control-plane').toSorted((a, b) => Number(isDrained(b)) - Number(isDrained(a)));
+  const workers = new Map(todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]));
+  // The conditions may not hold while a node is drained, and only its turn changes that.
+  let drained = todo.filter(isDrained).length;
+  const begin = (batch: readonly NodeContext[]): void => {
+    if (drained === 0 && batch.some((context) => due.has(context))) awaitConditions(scope, rollout, batch);
+    drained -= batch.filter(isDrained).length;
+  };
+  for (const context of controlPlanes) {
+    begin([context]);
+    takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
+  }
+  for (const names of batchesOf(new Set(workers.keys()), groups, states)) {
+    const batch = names.flatMap((name) => workers.get(name) ?? []);
+    begin(batch);
+    turns.inBatches(batch, batch.length, (context, own) => takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }));
+  }
+}
+
+function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: readonly NodeContext[]): void {
+  const names = batch.map(({ node }) => node.name);
+  const draft = conditionsDraft(wide, `${names[0] ?? ''}/conditions-for-${purpose}`, nameRanges(names));
+  if (draft !== undefined) turns.addMeans(draft);
+}
+
+interface Turn {
+  readonly context: NodeContext;
+  readonly turns: Turns;
+  readonly isDue: boolean;
+}
+
+function takeTurn({ wide }: Scope, { purpose, drains = () => true, work, pool = CONTROL_PLANES }: Rollout, { context, turns, isDue }: Turn): void {
+  const node = context.node.name;
+  // Reviewed plans of upgrades have the short ids.
+  const [drain, back] = purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
+  if (isDue && drains(context)) turns.add(drainDraft(wide, { id: `${node}/${drain}`, node, pool }));
+  if (isDue) work(context, turns);
+  turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });
+}
