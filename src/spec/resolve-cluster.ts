@@ -33,7 +33,6 @@ import { resolveMachines } from './resolve-machines.ts';
 import { withExposedMetrics } from './exposed-metrics.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
-||||||| parent of 39d5f97e (Judge what drains, removals and kubelet restarts do to workloads)
 import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
 
 const ENDPOINT_PORT = 7443;

@@ -12,7 +12,6 @@ import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRe
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
-||||||| parent of 39d5f97e (Judge what drains, removals and kubelet restarts do to workloads)
 import { workloadKeys } from './rollout-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
