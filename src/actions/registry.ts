@@ -24,6 +24,8 @@ import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.t
 import { kubeProxyDueKind, kubeProxySwitchedKind } from './kinds/kube-proxy-due.ts';
 import { kubeProxyReplacedKind, kubeProxyRulesKind } from './kinds/kube-proxy-rules.ts';
 import { departedNodesKind } from './kinds/departed-nodes.ts';
+import { dnsAddressKind } from './kinds/dns-address.ts';
+import { dnsSettingsKind } from './kinds/dns-settings.ts';
 import { connectionsForgottenKind } from './kinds/connections-forgotten.ts';
 import { endpointAbsentKind } from './kinds/endpoint-absent.ts';
 import { etcdAloneKind } from './kinds/etcd-alone.ts';
@@ -104,6 +106,8 @@ export const registry = {
   'controllers-restarted': controllersRestartedKind,
   'daemon-pods-ready': daemonPodsReadyKind,
   'departed-nodes': departedNodesKind,
+  'dns-address': dnsAddressKind,
+  'dns-settings': dnsSettingsKind,
   'endpoint-absent': endpointAbsentKind,
   'encryption-key': encryptionKeyKind,
   'encryption-keys': encryptionKeysKind,

@@ -131,6 +131,8 @@ export interface ClusterFacts {
   readonly workloads: Readonly<Record<string, WorkloadFact>>;
   /** `namespace/name` of the requested services that exist. Absent if none was requested. */
   readonly services?: readonly string[];
+  /** Address of the service of CoreDNS. Absent if that service does not exist, or was not read. */
+  readonly dnsAddress?: string;
   readonly bootstrapTokens: readonly BootstrapTokenFact[];
   /** Objects of add-ons. Absent if they were not read. */
   readonly objects?: AddonObjects;

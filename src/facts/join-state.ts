@@ -115,7 +115,8 @@ function hasInitResults(cluster: ClusterFacts): boolean {
   const { workloads, configMaps } = cluster;
   // A cluster that is only predicted has no texts yet.
   const hasKubeProxy = 'kube-system/DaemonSet/kube-proxy' in workloads || isKubeProxyDisabled(cluster) || cluster.uid === STARTED_LATER;
-  return hasKubeProxy && 'kube-system/Deployment/coredns' in workloads && 'kube-public/cluster-info' in configMaps;
+  // kubeadm creates CoreDNS before kube-proxy, if at all. A later step creates a missing one.
+  return hasKubeProxy && 'kube-public/cluster-info' in configMaps;
 }
 
 const initKey = clusterKey('results of kubeadm init', hasInitResults, String);

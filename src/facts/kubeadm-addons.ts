@@ -27,11 +27,11 @@ export function missingParts({ workloads, configMaps, services }: Pick<ClusterFa
   ];
 }
 
-/** The cluster after kubeadm has created the add-on again. Changes that kubewright had made to its workload are lost. */
+/** The cluster after kubeadm has created the add-on again. Changes that kubewright had made to kube-proxy are lost. Objects of CoreDNS that exist stay. */
 export function withAddon({ workloads, configMaps, services }: ClusterFacts, addon: KubeadmAddon): Partial<ClusterFacts> {
   const { workload, configMap, service }: AddonParts = KUBEADM_ADDONS[addon];
   return {
-    workloads: { ...workloads, [workload]: { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] } },
+    workloads: { ...workloads, [workload]: { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [], ...(addon === 'coredns' && workloads[workload]) } },
     configMaps: { [configMap]: {}, ...configMaps },
     ...(service !== undefined && services !== undefined && { services: [...services.filter((name) => name !== service), service] }),
   };

@@ -6,6 +6,7 @@ import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
 import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
 import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
+import type { DnsSettings } from './dns.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -130,9 +131,11 @@ export interface ClusterWide {
     readonly podCIDR: ClusterScoped<string>;
     readonly serviceCIDR: ClusterScoped<string>;
     readonly dnsDomain: ClusterScoped<string>;
-    /** Address of the DNS service: the tenth of `serviceCIDR`, as in kubeadm. */
+    /** Address of the DNS service. By default the tenth of `serviceCIDR`, as in kubeadm. */
     readonly dnsAddress: ClusterScoped<string>;
   };
+  /** If absent, kubewright runs CoreDNS with kubeadm's settings. */
+  readonly dns?: DnsSettings;
   readonly certSANs: readonly ClusterScoped<string>[];
   readonly args: ComponentArgs<ClusterScoped<string>>;
   readonly kubeletConfig: SharedSettings;

@@ -23,7 +23,9 @@ export const kubeletConfigurationFields: FlagRules = {
 
   ...each(managed('kubeadm puts the control plane there'), ['staticPodPath']),
   ...each(managed('kubeadm sets it. It decides who has access to a kubelet'), ['authentication', 'authorization']),
-  ...each(managed('it follows from the network of the cluster', 'change spec.network instead'), ['clusterDNS', 'clusterDomain', 'podCIDR']),
+  ...each(managed('it follows from the network of the cluster', 'change spec.network instead'), ['podCIDR']),
+  clusterDNS: managed('it follows from the DNS settings of the cluster', 'write spec.dns.clusterDNS instead'),
+  clusterDomain: managed('it follows from the DNS settings of the cluster', 'write spec.dns.domain instead'),
   ...each(managed('the container runtime of kubewright uses systemd cgroups. A machine with two drivers fails under load'), ['cgroupDriver', 'cgroupsPerQOS']),
   ...each(managed('the API server, kubeadm and the checks connect to the kubelet there'), ['port', 'healthzPort', 'enableServer']),
   ...each(managed('kubewright sets it. Kubelets of new clusters get both their certificates from the cluster, and kubewright approves the requests'), [

@@ -1,6 +1,6 @@
 import type { ClusterWide } from '../model/cluster.ts';
 import { builtInAddons } from './addons/built-in-addons.ts';
-import { coreDns } from './addons/coredns/coredns.ts';
+import { coreDns, usersDns } from './addons/coredns/coredns.ts';
 import { kubeProxy, kubeProxyFor } from './addons/kube-proxy/kube-proxy.ts';
 import { localProxy } from './endpoint/local-proxy.ts';
 import { stackedEtcd } from './etcd/stacked-etcd.ts';
@@ -41,7 +41,7 @@ export function partsOf(choices: Choices): Parts {
     kubeProxy: services,
     ...(wide.exposesMetrics === true && { monitoring: monitoringOf([controlPlane, stackedEtcd, kubelet, services]) }),
     network,
-    dns: coreDns,
+    dns: wide.dns?.provider === 'none' ? usersDns : coreDns,
     addons: builtInAddons.filter(isWanted),
     unwanted: builtInAddons.filter((addon) => !isWanted(addon)),
   };

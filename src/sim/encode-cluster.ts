@@ -78,8 +78,8 @@ function configMaps({ configMaps: all }: ClusterFacts, namespace: string, only?:
   });
 }
 
-function services({ services: all = [DNS_SERVICE] }: ClusterFacts): readonly object[] {
-  return all.map((full) => ({ kind: 'Service', metadata: { namespace: full.split('/')[0], name: full.split('/')[1] } }));
+function services({ services: all = [DNS_SERVICE], dnsAddress }: ClusterFacts): readonly object[] {
+  return all.map((full) => ({ kind: 'Service', metadata: { namespace: full.split('/')[0], name: full.split('/')[1] }, spec: { clusterIP: dnsAddress } }));
 }
 
 function workload(full: string, { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [] }: WorkloadFact): object {

@@ -44,6 +44,7 @@ interface Volume {
 export interface ClusterDocument {
   readonly kubernetesVersion?: string;
   readonly clusterName?: string;
+  readonly dns?: { readonly disabled?: boolean };
   readonly networking?: { readonly podSubnet?: string; readonly serviceSubnet?: string; readonly dnsDomain?: string };
   readonly controlPlaneEndpoint: string;
   readonly proxy?: { readonly disabled?: boolean };

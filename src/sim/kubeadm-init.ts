@@ -12,6 +12,7 @@ import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
+import { defaultCorefile } from '../model/corefile.ts';
 
 /** One part of kubeadm's work. It is done completely or not at all. If it throws, the error has kubeadm's words. */
 export interface Phase {
@@ -102,11 +103,13 @@ function storeToken(cluster: SimCluster, token: string, { document: { controlPla
 }
 
 function installAddons(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
-  const { kubernetesVersion = '', proxy } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
+  const { kubernetesVersion = '', networking, dns, proxy } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
   const { images } = releaseNamed(kubernetesVersion);
   const workload = (image: string): WorkloadFact => ({ ...WORKLOAD, images: [image] });
-  cluster.workloads = { ...cluster.workloads, 'kube-system/Deployment/coredns': workload(images.coredns) };
-  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ 'kube-system/coredns': { Corefile: '.:53 {}\n' } }) };
+  if (dns?.disabled !== true) {
+    cluster.workloads = { 'kube-system/Deployment/coredns': workload(images.coredns), ...cluster.workloads };
+    cluster.configMaps = { ...foreignObjects({ 'kube-system/coredns': { Corefile: defaultCorefile(networking?.dnsDomain ?? '') } }), ...cluster.configMaps };
+  }
   if (proxy?.disabled === true) return;
   cluster.workloads = { ...cluster.workloads, 'kube-system/DaemonSet/kube-proxy': workload(images['kube-proxy']) };
   cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ 'kube-system/kube-proxy': { 'config.conf': shared['KubeProxyConfiguration'] ?? '' } }) };

@@ -28,6 +28,8 @@ export class SimCluster {
   configMaps: ClusterFacts['configMaps'] = {};
   workloads: Readonly<Record<string, WorkloadFact>> = {};
   services: readonly string[] = [DNS_SERVICE];
+  /** Undefined while the service of CoreDNS has kubeadm's address. */
+  dnsAddress: string | undefined;
   tokens: readonly SimToken[] = [];
   /** The key (name and secret) that has encrypted each Secret. */
   secrets: Readonly<Record<string, string>> = {};

@@ -15,6 +15,8 @@ import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';
 import { apiServerVersion } from './versions.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
+import type { WorkloadFact } from '../facts/cluster-facts.ts';
+import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
@@ -159,7 +161,7 @@ export class SimWorld {
     if (cluster === undefined || !this.isServing(machine)) return unknown('the connection to the server was refused');
     const nodes = Object.values(cluster.nodes).map((node) => [node.name, { ...node, isReady: this.isReady(node.name) }] as const);
     const allReady = nodes.length > 0 && nodes.every(([, { isReady }]) => isReady);
-    const workloads = Object.entries(cluster.workloads).map(([name, workload]) => [name, { ...workload, desired: 1, ready: allReady ? 1 : 0, isRolledOut: allReady }] as const);
+    const workloads = Object.entries(cluster.workloads).map(([name, workload]) => [name, { ...workload, ...podsOf(workload, allReady), isRolledOut: allReady }] as const);
     return known({
       via: toHostId(machine.name),
       uid: cluster.uid,
@@ -170,6 +172,7 @@ export class SimWorld {
       etcdMembers: known(cluster.members.map((member, index) => this.#memberFact(member, index))),
       workloads: Object.fromEntries(workloads),
       services: cluster.services,
+      ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
       bootstrapTokens: cluster.tokens.map(({ id, description }) => ({ id, description })),
       objects: cluster.objects,
     });
@@ -195,4 +198,10 @@ export class SimWorld {
     const hasNetwork = Object.keys(this.cluster?.workloads ?? {}).some((workload) => workload.includes('flannel'));
     return hasNetwork && [...this.machines.values()].some((machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered);
   }
+}
+
+/** The simulation has no pods. A workload has one, unless the cluster file has scaled it. */
+function podsOf({ annotations, desired }: WorkloadFact, isReady: boolean): Pick<WorkloadFact, 'desired' | 'ready'> {
+  const count = annotations[DNS_FIELDS_ANNOTATION]?.includes('replicas') === true ? desired : 1;
+  return { desired: count, ready: isReady ? count : 0 };
 }

@@ -18,15 +18,12 @@ it.each([
   ['1.36.77', 'upgrade kube-proxy from 1.36.3 to 1.36.77'],
 ])('the plan for %s shows which add-ons change', async (version, title) => expect((await planned(version)).step.title).toBe(title));
 
-it('kubeadm gets a patch that keeps the replicas of CoreDNS on different nodes', async () => {
-  const { texts, step } = await planned('1.37.2');
-  const { shell, inputs } = kindOf(step.actions[0]!.action).script();
-  const sent = Object.entries(texts)
-    .flatMap(([digest, text]) => (JSON.stringify(inputs).includes(digest) ? [text] : []))
-    .join('');
-  const [, directory] = /> (\S+)\/corednsdeployment\w*\+strategic\.yaml\n.*kubeadm upgrade/s.exec(shell) ?? [];
-  expect(sent).toContain(`directory: ${directory}`);
-  expect(sent).toContain('topologySpreadConstraints');
+it('CoreDNS gets only its image, so that its replicas, resources, volumes and Corefile stay', async () => {
+  const { step } = await planned('1.37.2');
+  const shell = step.actions.map(({ action }) => kindOf(action).script().shell).join('\n');
+  expect(shell).toContain('set image deployment/coredns coredns=registry.k8s.io/coredns/coredns:v1.14.6');
+  expect(shell).not.toMatch(/phase addon coredns (?!--print-manifest)/);
+  expect(step.actions.map(({ action }) => action)).not.toContainEqual(expect.objectContaining({ digestHolder: 'kube-system/Deployment/coredns' }));
 });
 
 it('kube-proxy gets its CPU request back before its new pods reach all nodes', async () => {

@@ -52,6 +52,10 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['podsubnet', 'podsubnets', 'podnetwork', 'podnetworkcidr', 'clustercidr', 'kubepodssubnet', 'pods'], to('network.podCIDR')),
   ...each(['servicesubnet', 'servicesubnets', 'serviceclusteriprange', 'kubeserviceaddresses', 'services'], to('network.serviceCIDR')),
   ...each(['networking', 'clusternetwork'], to('spec.network')),
+  ...each(['dnsdomain', 'clusterdomain', 'servicedomainname'], to('dns.domain')),
+  ...each(['dnsaddress', 'dnsip', 'clusterdnsserver', 'skydnsserver'], to('dns.address')),
+  ...each(['upstreamdnsservers', 'upstreamnameservers', 'nameservers', 'forwarders'], to('dns.upstreams')),
+  ...each(['coredns'], to('spec.dns')),
   ...each(['networkpolicy', 'networkpolicies'], to('network.policy')),
 
   ...each(['controlplaneendpoint', 'apiendpoint', 'loadbalancer', 'loadbalancerapiserver', 'vip', 'virtualip', 'kubevip', 'externaladdress'], ENDPOINT),

@@ -15,6 +15,7 @@ const nodeKubelet = (field: string): string => clusterText({ nodes: [controlPlan
 const registry = (text: string, name = 'r.example.com'): string => clusterText({ spec: `registries: { ${name}: { ${text} } }` });
 const password = (text: string): string => registry(`credentials: { username: ops, password: ${text} }`);
 const network = (range: string): string => clusterText({ spec: `network: { ${range} }` });
+const dns = (settings: string): string => clusterText({ spec: `dns: { ${settings} }` });
 const nodes = (...list: readonly string[]): string => clusterText({ nodes: list });
 
 const endpoint = (setting: string): string => clusterText({ spec: `endpoint: { ${setting} }` });
@@ -63,6 +64,19 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'version-unknown': [clusterText({ version: '¦1.34.9' })],
 
   'policy-without-flannel': [network('plugin: none, policy: ¦enabled')],
+
+  'dns-domain-invalid': [dns('domain: ¦Corp_Example'), dns('domain: ¦corp.example.'), dns('stubDomains: { ¦"a b": [192.0.2.1] }')],
+  'dns-address-unusable': [dns('address: ¦10.97.0.10'), dns('address: ¦10.96.0.1'), dns('address: ¦10.96.255.255')],
+  'dns-server-invalid': [dns('upstreams: [¦dns.example]'), dns('upstreams: [¦"192.0.2.1:70000"]'), dns('stubDomains: { a.example: [¦"192.0.2.1 }"] }')],
+  'dns-server-count': [dns('upstreams: ¦[]'), dns('clusterDNS: ¦[192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4]')],
+  'dns-loop': [dns('upstreams: [¦127.0.0.53]'), dns('upstreams: [192.0.2.1, ¦10.96.0.10]'), dns('clusterDNS: [169.254.25.10], stubDomains: { a.example: [¦169.254.25.10] }')],
+  'dns-zone-taken': [dns('stubDomains: { cluster.local: ¦[192.0.2.1] }'), dns('extraServers: ¦".:53 { log }"')],
+  'dns-replicas-invalid': [dns('replicas: ¦0')],
+  'dns-one-replica': [dns('replicas: ¦1')],
+  'dns-amount-invalid': [dns('resources: { limits: { memory: ¦512m } }'), dns('resources: { requests: { cpu: ¦1core } }')],
+  'dns-request-over-limit': [dns('resources: { requests: { memory: ¦1Gi }, limits: { memory: 1G } }')],
+  'dns-setting-unused': [dns('provider: none, replicas: ¦3')],
+  'corefile-invalid': [dns('extraPlugins: ¦"hosts {"'), dns('extraPlugins: ¦"} a.example {"')],
 
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
   'range-host-bits': [network('podCIDR: ¦10.244.1.0/16')],

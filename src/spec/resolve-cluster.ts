@@ -15,6 +15,7 @@ import type {
   UploadLogin,
 } from '../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-components.ts';
+import { DNS_INDEX } from '../model/dns.ts';
 import { sharedArgs } from '../model/flag-table.ts';
 import { membership } from '../model/membership.ts';
 import { addressInRange } from '../model/ranges.ts';
@@ -25,6 +26,7 @@ import { NodeScoped, constant, text } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { componentArgs } from './component-args.ts';
 import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
+import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
 import { sharedSettings } from './shared-settings.ts';
 import { parseTaint } from './value-forms.ts';
@@ -36,7 +38,6 @@ import { auditLogFolder } from '../model/audit-log-folder.ts';
 import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
 
 const ENDPOINT_PORT = 7443;
-const DNS_INDEX = 10;
 
 /** Makes paths in a cluster file absolute. They are relative to the folder of the file. */
 export function absolutePath(file: string, home: string): (path: string) => string {
@@ -91,9 +92,10 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       ...(network.policy !== undefined && { policy: network.policy }),
       podCIDR: clusterScoped(network.podCIDR),
       serviceCIDR: clusterScoped(network.serviceCIDR),
-      dnsDomain: constant('cluster.local'),
-      dnsAddress: clusterScoped(addressInRange(network.serviceCIDR, DNS_INDEX)),
+      dnsDomain: clusterScoped(spec.dns.domain),
+      dnsAddress: clusterScoped(spec.dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
     },
+    ...resolveDns(spec.dns),
     certSANs: sharedSans(spec).map((san) => clusterScoped(san)),
     args: eachComponent((key) => {
       const args = componentArgs(controlPlane[key].extraArgs, located, ['spec', 'controlPlane', key, 'extraArgs']);

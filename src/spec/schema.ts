@@ -6,6 +6,7 @@ import { isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { roles } from '../model/cluster.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { isAgeRecipient } from './age-recipient.ts';
+import { dnsSchema } from './dns-schema.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
 import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser, isVariableName } from './url-forms.ts';
@@ -235,6 +236,7 @@ const spec = z.strictObject({
   }),
   endpoint: endpointSchema.prefault({}),
   network: network.prefault({}),
+  dns: dnsSchema.prefault({}).describe('DNS inside the cluster'),
   ssh: ssh.prefault({}),
   machines: machinesSchema.prefault({}).describe('changes that kubewright may make to the operating system of the nodes. reset undoes them'),
   controlPlane: controlPlane.prefault({}),

@@ -1,5 +1,5 @@
 import type { LineCounter, Node, Scalar, YAMLError, YAMLMap } from 'yaml';
-import { isMap, isNode, isScalar, visit } from 'yaml';
+import { isMap, isNode, isPair, isScalar, visit } from 'yaml';
 import type { Problem } from './problem.ts';
 import { toProblem } from './problem.ts';
 import type { ProblemCode } from './problem-codes.ts';
@@ -43,11 +43,18 @@ export function syntaxProblems(document: YamlDocument, place: TextPlace): readon
 /** Reports valid YAML that a cluster file may not contain: duplicate keys, tags, substitution, secrets. */
 export function refusedNodes(document: YamlDocument, place: TextPlace): readonly Problem[] {
   const problems: Problem[] = [];
-  visit(document, (_key, node) => {
+  visit(document, (_key, node, parents) => {
     if (isMap(node)) problems.push(...refusedKeys(node, place));
-    if (isNode(node)) problems.push(...refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message)));
+    if (!isNode(node)) return;
+    const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
+    problems.push(...found.filter(({ code }) => code !== 'interpolation-refused' || !isCorefileText(parents.at(-1))));
   });
   return problems;
+}
+
+/** Plugins of CoreDNS have templates of their own, such as `{{ .Name }}`. */
+function isCorefileText(parent: unknown): boolean {
+  return isPair(parent) && isScalar(parent.key) && ['extraPlugins', 'extraServers'].includes(String(parent.key.value));
 }
 
 function refusedNode(node: Node, report: Report): readonly Problem[] {

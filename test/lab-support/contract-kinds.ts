@@ -24,6 +24,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'changes of settings': ['component-settings', 'kubeadm-addon', 'kubelet-settings', 'node-reporting', 'objects-absent', 'shared-entry', 'unit-absent'],
   'applications on control planes': ['control-plane-schedulable'],
   'modes of kube-proxy': ['kube-proxy-due', 'kube-proxy-replaced', 'kube-proxy-rules', 'kube-proxy-switched'],
+  DNS: ['dns-address', 'dns-settings'],
   'damaged nodes': ['control-plane-marked', 'kubeadm-manifest', 'node-registered'],
   'repairs of audit': [
     ...(['api-serving', 'config-map-entry', 'endpoint-answers', 'kubeconfig-server', 'serving-names', 'static-pod', 'tokens-absent'] as const),

@@ -1,11 +1,12 @@
 import { clusterKey } from '../../facts/keys.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { upgradeCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
 import { AWAIT_COREDNS, AWAIT_KUBE_PROXY, PATIENCE_SECONDS } from './addon-rollouts-shell.ts';
@@ -19,14 +20,13 @@ export interface AddonsUpgradedAction {
   readonly nodeCount: number;
   /** An UpgradeConfiguration. */
   readonly config: Content;
-  /** A strategic patch for the Deployment of CoreDNS, which kubeadm replaces as a whole. */
-  readonly corednsPatch: Content;
+  /** The configuration with which kubeadm prints the objects of CoreDNS. */
+  readonly dnsConfig: Content;
   /** A strategic patch for the DaemonSet of kube-proxy. kubeadm takes none for it, so it follows at once, before the new pods reach a second node. */
   readonly kubeProxyPatch?: Content;
 }
 
-/** The node's own patches and the one for CoreDNS. */
-export const ADDON_PATCHES = '/run/kubewright/addon-patches';
+const COREDNS = KUBEADM_ADDONS.coredns.workload;
 
 const PHASE = 'kubeadm upgrade node phase addon';
 
@@ -36,9 +36,9 @@ const imageOf = (workload: string): string => {
 };
 
 export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
-  words: ({ images }) => `upgrade CoreDNS and kube-proxy with kubeadm: ${Object.values(images).join(', ')}`,
+  words: ({ images }) => `upgrade CoreDNS and kube-proxy: ${Object.values(images).join(', ')}`,
   details: ({ config }) => ({
-    command: `${PHASE} coredns --config kubeadm.yaml; ${PHASE} kube-proxy --config kubeadm.yaml`,
+    command: `kubectl -n kube-system set image deployment/coredns; ${PHASE} kube-proxy --config kubeadm.yaml`,
     file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
   }),
   probes: () => [],
@@ -54,30 +54,26 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     return fact.value.length === 0 ? 'done' : 'absent';
   },
   lasts: ({ nodeCount }) => ({ mostSeconds: (nodeCount + 2) * PATIENCE_SECONDS }),
-  script: ({ images, config, corednsPatch, kubeProxyPatch }) => ({
+  script: ({ images, config, dnsConfig, kubeProxyPatch }) => ({
     shell: [
-      `rm -rf ${ADDON_PATCHES}; cp -R ${CONFIG_DIR}/patches ${ADDON_PATCHES}`,
-      `cat ${inputWords(corednsPatch)} > ${ADDON_PATCHES}/corednsdeployment9+strategic.yaml`,
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
-      `${CLEAN_ENVIRONMENT} ${PHASE} coredns --config "$KW_IN/kubeadm.yaml"`,
-      AWAIT_COREDNS,
+      ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_COREDNS]),
       `${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`,
       ...(kubeProxyPatch === undefined ? [] : [`cat ${inputWords(kubeProxyPatch)} | ${kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin')}`]),
       AWAIT_KUBE_PROXY,
-      `rm -rf ${ADDON_PATCHES}`,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(
         ([workload, image]) => `[ "$(${imageOf(workload)})" = ${quote(image)} ] || { echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
       ),
     ].join('\n'),
-    inputs: [...inputsOf(config), ...inputsOf(corednsPatch), ...inputsOf(kubeProxyPatch ?? [])],
+    inputs: [...inputsOf(config), ...inputsOf(dnsConfig), ...inputsOf(kubeProxyPatch ?? [])],
   }),
-  // kubeadm replaces the whole object, so kubewright's annotation on it is lost.
+  // kubeadm replaces the whole DaemonSet of kube-proxy, so kubewright's annotation on it is lost.
   predict: ({ images }, view) =>
     withCluster(view, ({ workloads }) => {
       const upgraded = Object.entries(images).flatMap(([name, image]) => {
         const now = workloads[name];
-        return now === undefined ? [] : [[name, { ...now, annotations: {}, isRolledOut: false, images: [image] }] as const];
+        return now === undefined ? [] : [[name, { ...now, annotations: name === COREDNS ? now.annotations : {}, isRolledOut: false, images: [image] }] as const];
       });
       return { workloads: { ...workloads, ...Object.fromEntries(upgraded) } };
     }),

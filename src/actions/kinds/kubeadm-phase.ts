@@ -8,6 +8,7 @@ import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords, inputsOf } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
+import { createMissingCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 
 type Component = (typeof CONTROL_PLANE_COMPONENTS)[number];
@@ -16,6 +17,8 @@ type Component = (typeof CONTROL_PLANE_COMPONENTS)[number];
 export interface KubeadmAddonAction {
   readonly kind: 'kubeadm-addon';
   readonly addon: KubeadmAddon;
+  /** Address of the service of CoreDNS, if it is not kubeadm's. */
+  readonly dnsAddress?: string;
   readonly config: Content;
 }
 
@@ -58,7 +61,10 @@ export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.length === 0 ? 'done' : 'absent';
   },
-  script: ({ addon, config }) => ({ shell: phaseScript(`addon ${addon}`, config), inputs: inputsOf(config) }),
+  script: ({ addon, config, dnsAddress }) => ({
+    shell: addon === 'coredns' ? createMissingCoreDns(config, dnsAddress) : phaseScript(`addon ${addon}`, config),
+    inputs: inputsOf(config),
+  }),
   startsPods: true,
   predict: ({ addon }, view) => withCluster(view, (cluster) => (missingParts(cluster, addon).length === 0 ? {} : withAddon(cluster, addon))),
 };

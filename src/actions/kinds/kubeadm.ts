@@ -34,6 +34,8 @@ import { WAKE_KUBELET } from './wake-kubelet-shell.ts';
 export interface KubeadmInitAction {
   readonly kind: 'kubeadm-init';
   readonly node: string;
+  /** etcd has the data of a backup. kubeadm must not replace its CoreDNS. */
+  readonly keepsDns?: true;
   readonly config: Content;
   /** The configuration disables kube-proxy. */
   readonly lacksKubeProxy?: true;
@@ -66,16 +68,24 @@ const MARKS_GONE = { [INIT_MARK]: ABSENT, [JOIN_MARK]: ABSENT };
 /** kubeadm copies the proxy variables of its shell into shared objects (kubeadm util/env.go), so it gets none. */
 export const CLEAN_ENVIRONMENT = 'env -i PATH="$PATH" HOME=/root LC_ALL=C';
 
-function kubeadmScript(verb: 'init' | 'join', config: Content, meanwhile: readonly string[] = []): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
-  const skip = verb === 'init' ? ' --skip-token-print' : '';
-  const mark = verb === 'init' ? INIT_MARK : JOIN_MARK;
+const RUN = (words: string): string => `${CLEAN_ENVIRONMENT} kubeadm ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
+
+const COMMANDS = {
+  init: RUN('init CONFIG --skip-token-print'),
+  // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go). The second command corrects that.
+  'init without DNS': `${RUN('init CONFIG --skip-token-print --skip-phases=show-join-command,addon/coredns')}\n${RUN('init phase upload-config kubeadm CONFIG')}`,
+  join: RUN('join CONFIG'),
+} as const;
+
+function kubeadmScript(verb: keyof typeof COMMANDS, config: Content, meanwhile: readonly string[] = []): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
+  const mark = verb === 'join' ? JOIN_MARK : INIT_MARK;
   return {
     shell: [
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
       // The mark is on the disk before kubeadm changes anything. After a power cut, kubewright then recognises its own half-done work.
       `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`,
       ...meanwhile,
-      `${CLEAN_ENVIRONMENT} kubeadm ${verb} --config "$KW_IN/kubeadm.yaml"${skip}`,
+      COMMANDS[verb],
       // From now on, the ledger identifies the cluster by its CA.
       'kw_claim',
       `rm -f ${mark}\nsync ${mark.slice(0, mark.lastIndexOf('/'))}`,
@@ -149,7 +159,7 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
-  script: ({ config }) => kubeadmScript('init', config),
+  script: ({ config, keepsDns }) => kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config),
   predict: (action, view) => {
     const { host } = withHost(view, (facts) => joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'));
     return { host, cluster: known(initialCluster(action)) };

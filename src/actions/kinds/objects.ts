@@ -45,6 +45,15 @@ export const appliedKey = (digestHolder: string) =>
 
 const EMPTY: WorkloadFact = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };
 
+/** The command that prints the objects. People and autoscalers may scale the Deployment of an add-on, so it keeps its number of replicas unless that is 0. */
+function withItsReplicas(digestHolder: string): string {
+  const [namespace, kind, name = ''] = digestHolder.split('/');
+  if (namespace !== 'kube-system' || kind !== 'Deployment') return 'cat';
+  return `replicas=$(${kubectl('-n', namespace, 'get', 'deployment', name, '--ignore-not-found', '-o', 'jsonpath={.spec.replicas}')})
+case $replicas in '' | 0 | *[!0-9]*) scaled= ;; *) scaled="s/^  replicas: .*/  replicas: $replicas/" ;; esac
+sed "$scaled"`;
+}
+
 export const objectsKind: Kind<ObjectsAction> = {
   words: ({ title, changed = [] }) => `apply ${title}${changed.length === 0 ? '' : `, because ${changed.join(', ')} was changed`}`,
   details: ({ title, objects: content }) => ({
@@ -59,8 +68,8 @@ export const objectsKind: Kind<ObjectsAction> = {
       changed.length > 0 && reading.read(clusterKey(`${changed.join(', ')} changed`, ({ objects: seen }) => changed.some((name) => seen?.[name] !== undefined), String));
     return fact.value === digest && (isChanged === false || (isChanged.state === 'known' && !isChanged.value)) ? 'done' : 'absent';
   },
-  script: ({ objects: content }) => ({
-    shell: `cat ${inputWords([content])} | ${kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')}`,
+  script: ({ objects: content, digestHolder }) => ({
+    shell: `${withItsReplicas(digestHolder)} ${inputWords([content])} | ${kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')}`,
     inputs: [content],
   }),
   startsPods: true,

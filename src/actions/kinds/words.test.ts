@@ -13,7 +13,7 @@ it('says each action in words', () => {
   expect(`\n${examples.map((action) => kindOf(action).words()).join('\n')}\n`).toMatchInlineSnapshot(`
     "
     remove /etc/kubernetes/super-admin.conf: a key past all RBAC
-    upgrade CoreDNS and kube-proxy with kubeadm: registry.k8s.io/kube-proxy:v1.37.2
+    upgrade CoreDNS and kube-proxy: registry.k8s.io/kube-proxy:v1.37.2
     wait until the API server of cp-2 is ready and 10.0.0.12 is an endpoint of the service kubernetes
     renew the certificates of cp-2
     replace the expired certificates of cp-2
@@ -75,6 +75,8 @@ it('says each action in words', () => {
     wait for the rules of kube-proxy in the mode nftables, and remove those of other modes
     record that w-1 has the new mode of kube-proxy
     wait until the pods of the network run on w-1
+    create the service kube-dns again, with the address 10.96.0.3
+    change CoreDNS: replicas from 2 to 3
     record machines that stay as they are: w-1
     let the pods and volumes of w-1, which is down, start elsewhere
     wait until cp-2 and its pods are Ready again
@@ -126,7 +128,7 @@ it('shows of each action what it runs, restarts and writes', () => {
   expect(`\n${shown.join('\n')}\n`).toMatchInlineSnapshot(`
     "
     absent | rm -f /etc/kubernetes/super-admin.conf
-    addons-upgraded | kubeadm upgrade node phase addon coredns --config kubeadm.yaml; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
+    addons-upgraded | kubectl -n kube-system set image deployment/coredns; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     api-serving | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --server https://10.0.0.12:6443 get --raw /readyz
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n default get endpointslices -l kubernetes.io/service-name=kubernetes
     certificates-renewed | kubeadm certs renew all | restarts kube-scheduler
@@ -218,6 +220,8 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
+    dns-address | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete -n kube-system service/kube-dns --ignore-not-found; kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache create -f kube-dns.yaml
+    dns-settings | kube-system/Deployment/coredns: patch Deployment of all nodes
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
     node-out-of-service | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
     node-reporting | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=cp-2

@@ -31,7 +31,7 @@ const GIVEN_BACK: readonly LedgerItem[] = [
 /** One typical action of each kind. */
 export const actionExamples: readonly Action[] = [
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
-  { kind: 'addons-upgraded', nodeCount: 2, images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, corednsPatch: config },
+  { kind: 'addons-upgraded', nodeCount: 2, images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, dnsConfig: config },
   { kind: 'api-serving', node: 'cp-2', address: '10.0.0.12', server: 'https://10.0.0.12:6443' },
   { kind: 'certificates-renewed', node: 'cp-2', components: [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }] },
   { kind: 'certificates-written', node: 'cp-2' },
@@ -125,6 +125,8 @@ export const actionExamples: readonly Action[] = [
   { kind: 'kube-proxy-rules', mode: 'nftables', image: 'registry.k8s.io/kube-proxy:v1.36.3' },
   { kind: 'kube-proxy-switched', node: 'w-1' },
   { kind: 'daemon-pods-ready', node: 'w-1', workloads: ['kube-system/DaemonSet/kube-proxy'], deadlineSeconds: 180 },
+  { kind: 'dns-address', address: '10.96.0.3', config },
+  { kind: 'dns-settings', changes: ['replicas from 2 to 3'], patch: { text: 't1' }, replicas: 3, fields: 'replicas', isProven: true },
   { kind: 'departed-nodes', nodes: { 'w-1': '10.0.0.21' } },
   { kind: 'node-out-of-service', node: 'w-1' },
   { kind: 'node-reporting', node: 'cp-2' },

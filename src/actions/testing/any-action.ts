@@ -62,7 +62,7 @@ const names = fc.subarray(['cni0', 'flannel.1', 'KUBE-FORWARD', 'ip/nat']);
 
 const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> } = {
   absent: fc.record({ path, because: word, secret: fc.boolean() }),
-  'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, corednsPatch: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
+  'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, dnsConfig: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'node-reporting': fc.record({ node }),
@@ -110,6 +110,15 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'control-plane-marked': fc.record({ node }),
   'control-plane-retired': fc.record({ node }),
   'controllers-restarted': fc.record({ node, health }),
+  'dns-address': fc.record({ address: fc.constantFrom('10.96.0.3', '10.96.0.53'), config: content }),
+  'dns-settings': fc.record({
+    changes: fc.array(word, { minLength: 1 }),
+    corefile: fc.record({ text: word, content: text, was: word }),
+    patch: text,
+    replicas: fc.integer({ min: 1, max: 9 }),
+    fields: fc.constantFrom('', 'replicas'),
+    isProven: fc.boolean(),
+  }),
   'departed-nodes': fc.record({ nodes: fc.dictionary(fc.constantFrom('cp-1', 'w-1'), fc.constantFrom('10.0.0.1', '10.0.0.2'), { minKeys: 1 }) }),
   'endpoint-absent': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1') }),
   'etcd-alone': fc.record({ node, others: fc.subarray(['cp-2', 'cp-3']), directory: path }),

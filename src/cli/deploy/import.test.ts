@@ -41,6 +41,21 @@ describe('import', () => {
     expect(await readFile(out, 'utf8')).toBe('mine');
   });
 
+  it('takes the settings of DNS', async () => {
+    const variables = [
+      'cluster_name: prod.example\nupstream_dns_servers: [192.0.2.53]\ndns_min_replicas: 3\ndns_memory_limit: 1Gi',
+      'coredns_external_zones: [{ zones: [a.example, "b.example:53"], nameservers: [192.0.2.54] }]',
+    ];
+    const { text } = await imported({ 'hosts.ini': HOSTS, 'group_vars/k8s_cluster.yml': variables.join('\n') });
+    expect(parse(text).spec.dns).toEqual({
+      domain: 'prod.example',
+      replicas: 3,
+      resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '1Gi' } },
+      upstreams: ['192.0.2.53'],
+      stubDomains: { 'a.example': ['192.0.2.54'], 'b.example': ['192.0.2.54'] },
+    });
+  });
+
   it('says in comments what is missing, and reports what it left out', async () => {
     const { text, report } = await imported({
       'hosts.ini': 'db ip=192.0.2.9\n[kube-master]\ncp-1 ansible_ssh_host=192.0.2.1\n[kube-node]\nw-1\n[etcd]\ndb\n[all:vars]\nansible_user=ops\nkube_network_plugin=cilium',
@@ -90,7 +105,7 @@ describe('import', () => {
         metallb_enabled  group_vars/k8s_cluster.yml:2
       left out: kubewright always runs kube-proxy, in the mode iptables
         kube_proxy_mode  group_vars/k8s_cluster.yml:3
-      left out: kubewright installs CoreDNS with its own settings
+      left out: spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are
         enable_nodelocaldns  group_vars/k8s_cluster.yml:4
       note: cp-1, w-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
       note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright runs etcd on the control planes

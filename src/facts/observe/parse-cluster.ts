@@ -5,6 +5,8 @@ import type { ForeignObjects } from '../../model/foreign.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
+import { isIPv4Address } from '../../model/ranges.ts';
+import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import type { NodeRecord } from '../node-record.ts';
 import { parseRecords } from '../node-record.ts';
 import { parseAddonObjects } from '../addon-objects.ts';
@@ -70,9 +72,19 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
       objects<WorkloadJson>('workloads').map((workload) => [`${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`, workloadFact(workload, pods)]),
     ),
     services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) => (kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [])),
+    ...dnsAddressOf(objects<ServiceJson>('system')),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
   });
+}
+
+interface ServiceJson extends Pick<ConfigMapJson, 'kind' | 'metadata'> {
+  readonly spec?: { readonly clusterIP?: string };
+}
+
+function dnsAddressOf(objects: readonly ServiceJson[]): Pick<ClusterFacts, 'dnsAddress'> {
+  const address = objects.find(({ kind, metadata }) => kind === 'Service' && `${metadata.namespace}/${metadata.name}` === DNS_SERVICE)?.spec?.clusterIP ?? '';
+  return isIPv4Address(address) ? { dnsAddress: address } : {};
 }
 
 /** If the answer does not contain all of these objects, they are left out and the rest is judged without them. */

@@ -28,7 +28,9 @@ export function differencesOf(machines: readonly Machine[], first: Machine): rea
     ...about((each) => !isNode(each) && !isMember(each) && !each.groups.has('ungrouped'), 'in no group of the cluster, so not in spec.nodes'),
     ...ifSo(ungrouped > 0, `${count(ungrouped, 'host')} without a group: not in spec.nodes`),
     ...ifSo(first.peek('kube_proxy_mode') !== 'iptables', 'kube_proxy_mode is not iptables (Kubespray uses ipvs by default). kubewright uses only iptables'),
-    ...ifSo(isTrue(first.peek('enable_nodelocaldns')), 'the cluster has a DNS cache on each node (enable_nodelocaldns). kubewright installs none'),
-    ...ifSo(first.peek('dns_domain') !== 'cluster.local', 'the DNS domain (cluster_name or dns_domain) is not cluster.local. kubewright supports no other'),
+    ...ifSo(
+      isTrue(first.peek('enable_nodelocaldns')),
+      'the cluster has a DNS cache on each node (enable_nodelocaldns). kubewright installs none. If you install one, write its address into spec.dns.clusterDNS',
+    ),
   ];
 }

@@ -2,6 +2,7 @@ import { isClusterName } from '../../spec/value-forms.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { Dictionary } from '../ansible/variable.ts';
 import { isDictionary, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { draftDns } from './draft-dns.ts';
 import type { Draft } from './draft.ts';
 import { withText } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
@@ -17,6 +18,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   if (version === undefined) draft.ask(versionPath, 'The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it');
   else draft.set(versionPath, withText(version, plainVersion), 'needed');
   draftNetwork(draft, first);
+  draftDns(draft, first);
   draftCertSans(draft, first);
   draftProxy(draft, first);
   for (const registry of draft.itemsOf(first.take('containerd_registries_mirrors'))) draftMirrors(draft, registry);

@@ -12,7 +12,8 @@ import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
-import { coreDnsGoal } from './plan-kubeadm-addons.ts';
+import { planDnsSettings } from './plan-dns-settings.ts';
+import { coreDnsGoals } from './plan-kubeadm-addons.ts';
 import { digestOf } from './objects-action.ts';
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
@@ -55,11 +56,13 @@ export function planAddons(planning: Planning, nodes: readonly NodeContext[], { 
   const { parts, board } = planning;
   const context = partContext(planning, nodes);
   const on = { anyOf: CONTROL_PLANES } as const;
-  const actions = [appliedSettingsAction(planning), coreDnsGoal(planning), ...applyPart(planning, parts.dns, context)];
-  const dns = board.add({ id: 'cluster/dns', title: 'record the settings, and spread CoreDNS over the nodes', on, needs: api, actions });
+  const actions = [appliedSettingsAction(planning), ...coreDnsGoals(planning), ...applyPart(planning, parts.dns, context)];
+  const title = parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
+  const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
+  const dnsSettings = planDnsSettings(planning, [...api, ...after(dns)]);
   const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
   const draftOf = (addon: Addon) => ({ id: `cluster/${addon.name}`, on, needs: addon.artifacts?.archive === undefined ? api : [...api, ...images] });
   const installed = parts.addons.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }));
   const removed = parts.unwanted.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }));
-  return { network, all: [dns, network, ...installed, ...removed] };
+  return { network, all: [dns, dnsSettings, network, ...installed, ...removed] };
 }

@@ -1,6 +1,8 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
+import { DNS_INDEX } from '../../model/dns.ts';
 import { recordOf, withAsked } from '../../model/features.ts';
+import { addressInRange } from '../../model/ranges.ts';
 import { mainWorkloadOf } from '../../parts/part.ts';
 import type { Part } from '../../parts/part.ts';
 import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
@@ -25,6 +27,7 @@ export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: 
     ...brokenEntries(board).map(unreadable),
     ...configurationChanges(cluster.wide, board),
     ...(applied === undefined ? [] : settingChanges(cluster.wide, applied)),
+    ...dnsAddressChange(cluster.wide, applied, board),
     ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board)),
     ...defaultsChange(cluster.wide, board),
     ...kubeProxyModeChange(cluster.wide, board),
@@ -52,12 +55,7 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
     ['spec.endpoint', `${wide.endpoint.host}:${wide.endpoint.port}`, now.controlPlaneEndpoint, 'the endpoint of a cluster never changes'],
     ['spec.network.podCIDR', wide.network.podCIDR, now.networking?.podSubnet, 'ranges of a running cluster cannot change'],
     ['spec.network.serviceCIDR', wide.network.serviceCIDR, now.networking?.serviceSubnet, 'ranges of a running cluster cannot change'],
-    [
-      'spec.network.dnsDomain',
-      wide.network.dnsDomain,
-      now.networking?.dnsDomain,
-      'the DNS domain of a running cluster cannot change, because services and certificates contain it',
-    ],
+    ['spec.dns.domain', wide.network.dnsDomain, now.networking?.dnsDomain, 'the DNS domain of a running cluster cannot change, because services and certificates contain it'],
     ['spec.controlPlane.certSANs', [...wide.certSANs].sort(), [...(now.apiServer?.certSANs ?? [])].sort()],
     ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),
   ];
@@ -71,6 +69,14 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
 /** Compares in both directions: a setting that was removed from the file is a change too. */
 function settingChanges(wide: ClusterWide, applied: AppliedSettings): readonly ClusterChange[] {
   return [...fieldChanges('spec.kubelet.config', wide.kubeletConfig, applied.kubelet), ...fieldChanges('spec.kubeProxy.config', wide.kubeProxyConfig, applied.kubeProxy ?? {})];
+}
+
+/** Running pods keep the address in their resolv.conf. If the user runs the DNS servers, the address is only a default for new pods. */
+function dnsAddressChange({ network, dns }: ClusterWide, applied: AppliedSettings | undefined, board: DraftBoard): readonly ClusterChange[] {
+  if (applied === undefined || dns?.provider === 'none' || heldConfiguration(board)?.networking?.serviceSubnet?.split(',')[0] !== network.serviceCIDR) return [];
+  const found = applied.dnsAddress ?? addressInRange(network.serviceCIDR, DNS_INDEX);
+  const why = `the file has ${network.dnsAddress}, the cluster has ${found}: the DNS address of a running cluster cannot change, because running pods use it`;
+  return found === network.dnsAddress ? [] : [setting('spec.dns.address', network.dnsAddress, found, why)];
 }
 
 /** If a run died before it recorded the settings, the cluster shows only a plugin that kubewright installed. */

@@ -1,5 +1,6 @@
 import { RECORDS_ENTRY } from '../../facts/node-record.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
+import { hasOwnDnsAddress } from '../../model/dns.ts';
 import type { FeatureRecord, Features } from '../../model/features.ts';
 import { recordOf } from '../../model/features.ts';
 import { sharedDocument, sharedJson } from '../../model/scope.ts';
@@ -13,6 +14,8 @@ export const APPLIED_ENTRY = 'applied.json';
 /** Settings that no other object of the cluster stores as the file has them. */
 export interface AppliedSettings extends FeatureRecord {
   readonly networkPlugin: string;
+  /** Absent if the DNS service has kubeadm's address. */
+  readonly dnsAddress?: string;
   readonly kubelet: Readonly<Record<string, unknown>>;
   /** Absent if the file sets nothing. */
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
@@ -20,7 +23,8 @@ export interface AppliedSettings extends FeatureRecord {
 
 export function appliedSettingsObjects({ network, kubeletConfig, kubeProxyConfig }: ClusterWide, defaults: Features): readonly SharedDocument[] {
   const kubeProxy = kubeProxyConfig.entries.length > 0 && { kubeProxy: settingsTree(kubeProxyConfig) };
-  const settings = sharedDocument({ networkPlugin: network.plugin, kubelet: settingsTree(kubeletConfig), ...kubeProxy, ...recordOf(defaults) });
+  const dns = hasOwnDnsAddress(network) && { dnsAddress: network.dnsAddress };
+  const settings = sharedDocument({ networkPlugin: network.plugin, ...dns, kubelet: settingsTree(kubeletConfig), ...kubeProxy, ...recordOf(defaults) });
   return [
     sharedDocument({
       apiVersion: 'v1',

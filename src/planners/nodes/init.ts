@@ -61,6 +61,7 @@ export function planInit(planning: Planning, context: NodeContext, hosts: readon
         node: node.name,
         config: initContent(planning, context, traits, hosts),
         ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
+        ...(planning.restoration !== undefined && { keepsDns: true }),
       }),
       goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
       ...modeActions(node.role, planning.defaults),

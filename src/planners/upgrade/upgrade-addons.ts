@@ -1,10 +1,11 @@
-import { ADDON_PATCHES } from '../../actions/kinds/addons-upgraded.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
 import { applyPart, partContext } from '../addons/part-actions.ts';
+import { coreDnsConfig } from '../addons/plan-kubeadm-addons.ts';
+import { PATCHES_DIR } from '../files/patches.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
@@ -20,18 +21,17 @@ const workloadsKey = clusterKey(
   (names) => names.join(' '),
 );
 
-const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(ADDON_PATCHES) } } });
+const configuration = sharedDocument({ apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', node: { patches: { directory: constant(PATCHES_DIR) } } });
 
-/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. kubeadm replaces each as a whole, so they get kubewright's changes as patches. */
+/** Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them. CoreDNS gets only its image. kubeadm replaces kube-proxy as a whole, so kubewright's changes follow as a patch. */
 export function upgradeAddons(planning: Planning, contexts: readonly NodeContext[], turns: Turns, gates: readonly Gate[]): void {
   const { board, release, parts } = planning;
   const context = partContext(planning, contexts);
   const images = { [COREDNS_WORKLOAD]: release.images.coredns, [KUBE_PROXY_WORKLOAD]: release.images['kube-proxy'] };
-  const present = board.read(undefined, workloadsKey) ?? [];
+  const present = (board.read(undefined, workloadsKey) ?? []).filter((name) => name !== COREDNS_WORKLOAD || parts.dns.owner === 'kubewright');
   const wanted = Object.fromEntries(Object.entries(images).filter(([name]) => present.includes(name)));
-  const corednsPatch = board.texts.contentOf(sharedText(...parts.dns.documents(context)));
   const ofProxy = parts.kubeProxy.documents(context);
-  const patches = { corednsPatch, ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }) };
+  const patches = { dnsConfig: coreDnsConfig(planning), ...(ofProxy.length > 0 && { kubeProxyPatch: board.texts.contentOf(sharedText(...ofProxy)) }) };
   turns.add({
     id: 'cluster/upgrade-addons',
     title: `upgrade ${differences(planning, wanted).join(' and ') || 'CoreDNS and kube-proxy'}`,

@@ -1,5 +1,7 @@
 import type { ClusterFacts, EtcdMemberFact, WorkloadFact } from '../../facts/cluster-facts.ts';
 import type { UpstreamFact } from '../../facts/pod-view/reach-facts.ts';
+import type { DnsSettings } from '../../model/dns.ts';
+import { constant } from '../../model/scope.ts';
 import { known } from '../../plan/fact.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
@@ -7,6 +9,11 @@ import * as broken from './broken-inputs.ts';
 import { healthyClusterFacts, healthyPodView, withCluster, withHost } from './healthy-snapshot.ts';
 
 const KUBEADM = 'kube-system/kubeadm-config';
+
+function withDns(settings: DnsSettings): VerifyInput {
+  const input = withCluster({});
+  return { ...input, expected: { ...input.expected, dns: { address: '10.96.0.10', settings } } };
+}
 
 function withoutNode(name: string): VerifyInput {
   return withCluster({ nodes: Object.fromEntries(Object.entries(healthyClusterFacts.nodes).filter(([other]) => other !== name)) });
@@ -103,6 +110,8 @@ export const clusterCases: readonly BrokenCase[] = [
   ['a cordoned node', broken.withNode('w-1', { isCordoned: true }), 'node-cordoned', 'w-1', 'unschedulable'],
   ['containerd that was stopped', withoutContainerd(), 'service-stopped', 'w-1', 'containerd.service is inactive, and disabled'],
   ['CoreDNS deleted, so that no name resolves anywhere', withoutCoreDns(), 'addon-missing', undefined, 'kube-system/Deployment/coredns is absent'],
+  ['CoreDNS scaled against the file', withDns({ replicas: constant(5) }), 'dns-settings', undefined, 'spec.dns.replicas is 5'],
+  ['upstreams that the Corefile lacks', withDns({ extraServers: constant('a.example { whoami }') }), 'dns-settings', undefined, 'the Corefile has other'],
   ['a webhook that rejects every pod', withRejection(), 'pods-rejected', undefined, 'failed calling webhook "pods.example.com"'],
   [
     'a copy of the certificate in the kubeconfig of a kubelet',

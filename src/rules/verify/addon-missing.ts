@@ -2,7 +2,7 @@ import { KUBEADM_ADDONS, missingParts } from '../../facts/kubeadm-addons.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
-/** CoreDNS and kube-proxy exist. kube-proxy may be missing if the user owns it. */
+/** CoreDNS and kube-proxy exist. Each may be missing if the user owns it. */
 export const addonMissing: VerifyRule = defineRule({
   code: 'addon-missing',
   severity: 'error',
@@ -12,7 +12,7 @@ export const addonMissing: VerifyRule = defineRule({
   judge: ({ snapshot, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and kube-proxy' }, (cluster) => [
       ...complainOf(
-        missingParts(cluster, 'coredns').map((name) => `${name} is absent`),
+        (parts.workloads.some(({ name }) => name === KUBEADM_ADDONS.coredns.workload) ? missingParts(cluster, 'coredns') : []).map((name) => `${name} is absent`),
         { title: 'CoreDNS is missing' },
       ),
       ...(parts.workloads.every(({ name }) => name !== KUBEADM_ADDONS['kube-proxy'].workload)

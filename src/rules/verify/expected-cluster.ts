@@ -1,6 +1,8 @@
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
+import { hasOwnDnsAddress } from '../../model/dns.ts';
+import type { DnsSettings } from '../../model/dns.ts';
 
 /** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
 export interface ExpectedNode {
@@ -26,6 +28,8 @@ export interface ExpectedCluster {
   readonly kubeProxyMode?: KubeProxyMode;
   readonly isSchedulable?: true;
   readonly exposesMetrics?: true;
+  /** Absent if the user runs the DNS servers, or if the file has no settings for CoreDNS. */
+  readonly dns?: { readonly address: string; readonly settings: DnsSettings };
 }
 
 export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
@@ -36,6 +40,7 @@ export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
       const zone = labels.openFor(name)[ZONE_LABEL];
       return { name, role, address: address.openFor(name), ...(zone !== undefined && { zone }) };
     }),
+    ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) && wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
     ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),

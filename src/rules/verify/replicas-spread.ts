@@ -32,6 +32,10 @@ export const replicasSpread: VerifyRule = defineRule({
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
       const able = expected.nodes.filter(({ name }) => takesSystemPods(nodes[name]?.taints ?? []) && nodes[name]?.lacksNetwork !== true).length;
-      return parts.workloads.filter(({ check }) => check === 'spread').flatMap(({ name }) => judgeWorkload(name, workloads[name], able, lostNodes({ snapshot, expected })));
+      return parts.workloads
+        .filter(({ check }) => check === 'spread')
+        .flatMap(({ name }) =>
+          judgeWorkload(name, workloads[name], name === COREDNS ? Math.min(able, expected.dns?.settings.replicas ?? able) : able, lostNodes({ snapshot, expected })),
+        );
     }),
 });

@@ -8,6 +8,7 @@ import { apiEndpoints } from './api-endpoints.ts';
 import { apiReadyz } from './api-readyz.ts';
 import { withoutSymptoms } from './causes.ts';
 import { certificateExpiry } from './certificate-expiry.ts';
+import { dnsSettings } from './dns-settings.ts';
 import { endpointName } from './endpoint-name.ts';
 import { controlPlaneAuthority } from './control-plane-authority.ts';
 import { etcdAlarm } from './etcd-alarm.ts';
@@ -80,6 +81,7 @@ export const verifyRules: readonly VerifyRule[] = [
   kubeProxyMode,
   controlPlaneTainted,
   metricsNotExposed,
+  dnsSettings,
   podDns,
   podService,
   podNetwork,

@@ -3,6 +3,7 @@ import type { Check } from './check.ts';
 import { checkConfigurationFields } from './configuration-fields.ts';
 import { checkCertSans, checkComponentsOnWorkers } from './control-plane.ts';
 import { checkDistribution } from './distribution.ts';
+import { checkDns } from './dns.ts';
 import { checkFlags } from './flags.ts';
 import { checkLabelsAndTaints } from './labels-taints.ts';
 import { checkAddresses, checkControlPlanes, checkDuplicates } from './nodes.ts';
@@ -30,6 +31,7 @@ export const allChecks: readonly Check[] = [
   checkOverlaps,
   checkPodRange,
   checkMaxPods,
+  checkDns,
   checkFlags,
   checkNodeAddresses,
   checkConfigurationFields,

@@ -11,3 +11,6 @@ export const coreDns: AppliedPart = {
   workloads: [{ name: COREDNS_WORKLOAD, check: 'spread' }],
   documents: coreDnsObjects,
 };
+
+/** DNS servers that the user runs, which may be a CoreDNS of another installer. */
+export const usersDns: AppliedPart = { ...coreDns, owner: 'user', documents: () => [] };

@@ -1,0 +1,131 @@
+import { COREDNS_OBJECT, DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn } from '../../facts/coredns-state.ts';
+import type { Resources } from '../../facts/coredns-state.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { foreign } from '../../model/foreign.ts';
+import type { TextRef } from '../../plan/plan.ts';
+import { kubectl } from '../../shell/kubectl.ts';
+import { quote } from '../../shell/quote.ts';
+import type { Word } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { sha256 } from '../../util/sha256.ts';
+import type { Kind } from '../kind.ts';
+import { DRIFTED_EXIT, inputWords } from '../kind.ts';
+import { withCluster } from '../predict.ts';
+
+/**
+ * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until its next start. So its pods restart, and if the new ones do
+ * not become ready, the old settings come back.
+ */
+export interface DnsSettingsAction {
+  readonly kind: 'dns-settings';
+  /** What changes, in words. */
+  readonly changes: readonly string[];
+  /** `was`: the text that the plan saw. If the cluster has another one, the action fails as drifted. Absent if kubeadm writes it in this run. */
+  readonly corefile?: { readonly text: string; readonly content: TextRef; readonly was?: string };
+  /** A strategic patch for the Deployment, as JSON. */
+  readonly patch: TextRef;
+  readonly replicas?: number;
+  readonly resources?: Resources;
+  /** The value of the annotation that lists the fields of the file. */
+  readonly fields: string;
+  /** CoreDNS serves now, so the action waits for its new pods. Otherwise the end of the run does. */
+  readonly isProven: boolean;
+}
+
+const { workload: WORKLOAD, configMap: CONFIG_MAP } = KUBEADM_ADDONS.coredns;
+/** Time for each further pod to become ready. */
+const POD_SECONDS = 120;
+
+const system = (...words: readonly Word[]): string => kubectl('-n', 'kube-system', ...words);
+const patchFrom = (file: string): string => `${system('patch', COREDNS_OBJECT, '--patch-file')} ${file}`;
+
+/** The patch that kubectl prints has only the entry `Corefile`, so other entries stay. */
+const PUT_COREFILE = `put_corefile() {
+  ${system('create', 'configmap', 'coredns', '--dry-run=client', '-o', 'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}')} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
+  ${system('patch', 'configmap/coredns', '--type=merge', '--patch-file')} "$KW_IN/corefile.yaml"
+}`;
+
+const UNDO = `jsonpath={"{"}"metadata":{"{"}"annotations":{"{"}"${DNS_FIELDS_ANNOTATION}":"{.metadata.annotations.${DNS_FIELDS_ANNOTATION.replace('.', '\\.')}}"{"}}"},"spec":{"{"}"replicas":{.spec.replicas},"template":{.spec.template}{"}}"}`;
+const PODS = 'jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].ready} {.status.containerStatuses[0].restartCount}{"\\n"}{end}';
+
+function corefileShell({ text, content, was }: NonNullable<DnsSettingsAction['corefile']>): readonly string[] {
+  const drifted = quote(`the Corefile in ConfigMap ${CONFIG_MAP} has changed since the plan was made`);
+  return [
+    PUT_COREFILE,
+    `${system('get', 'configmap/coredns', '-o', 'go-template={{.data.Corefile}}')} > "$KW_IN/corefile"`,
+    ...(was === undefined ? [] : [`case $(kw_sha "$KW_IN/corefile") in ${sha256(was)} | ${sha256(text)}) ;; *) echo ${drifted}; exit ${DRIFTED_EXIT} ;; esac`]),
+    `put_corefile ${inputWords([content])}`,
+  ];
+}
+
+/** Fails as soon as a new pod has ended twice. A large Deployment gets more time as long as it gains ready pods. */
+const proofShell = (
+  hasCorefile: boolean,
+): string => `new_pods() { ${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} | awk 'FILENAME != "-" { old[$1]; next } !($1 in old)' "$KW_IN/pods" -; }
+most=-1
+until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} > /dev/null 2>&1; do
+  new_pods > "$KW_IN/new-pods"
+  ready=$(grep -c ' true ' "$KW_IN/new-pods" || :)
+  [ "$ready" -le "$most" ] || { most=$ready; end=$(($(date +%s) + ${limit(POD_SECONDS)})); }
+  failed=$(awk '$2 != "true" && $3 >= 2 { print $1; exit }' "$KW_IN/new-pods")
+  [ -n "$failed" ] || [ "$(date +%s)" -ge "$end" ] || continue
+  [ -n "$failed" ] || failed=$(awk '$2 != "true" { print $1; exit }' "$KW_IN/new-pods")
+  echo 'CoreDNS did not become ready with the settings of spec.dns. kubewright restored the old ones.'
+  if [ -n "$failed" ]; then
+    { ${system('logs', '--tail=2')} "$failed"; ${system('get', 'pod', '-o', 'jsonpath={.status.containerStatuses[0].lastState.terminated.reason} {.status.conditions[?(@.type=="PodScheduled")].message}{"\\n"}')} "$failed"; } 2>&1 | cut -c 1-500
+  fi
+  ${hasCorefile ? 'put_corefile "$KW_IN/corefile"' : ':'} > /dev/null
+  sed 's/"template":{/&"$patch":"replace",/' "$KW_IN/undo" > "$KW_IN/undo.json"
+  ${patchFrom('"$KW_IN/undo.json"')} > /dev/null
+  exit 1
+done`;
+
+export const dnsSettingsKind: Kind<DnsSettingsAction> = {
+  words: ({ changes }) => `change CoreDNS: ${changes.join(', ')}`,
+  details: ({ corefile, patch }) => ({
+    file:
+      corefile === undefined
+        ? { path: 'kube-system/Deployment/coredns: patch', mode: 'Deployment', owner: 'of all nodes', content: [patch] }
+        : { path: `${CONFIG_MAP}: Corefile`, mode: 'ConfigMap', owner: 'of all nodes', content: [corefile.content], ...(corefile.was !== undefined && { before: corefile.was }) },
+  }),
+  probes: () => [],
+  progress: (action, reading) => {
+    const { corefile, replicas, resources, fields } = action;
+    const isMet = clusterKey(
+      `CoreDNS has the settings ${sha256(JSON.stringify([corefile?.text, replicas, resources, fields])).slice(0, 12)}`,
+      (cluster) => {
+        const now = coreDnsStateOf(cluster);
+        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action)) return false;
+        return now.fields.join(',') === fields && (corefile === undefined || now.corefile === corefile.text);
+      },
+      String,
+    );
+    const fact = reading.read(isMet);
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
+  script: ({ corefile, patch, isProven }) => ({
+    shell: [
+      ...(isProven ? [`${system('get', COREDNS_OBJECT, '-o', UNDO)} > "$KW_IN/undo"`, `${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} > "$KW_IN/pods"`] : []),
+      // A patch that the API server rejects must leave the Corefile as it is.
+      ...(corefile === undefined ? [] : [`${patchFrom(inputWords([patch]))} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
+      patchFrom(inputWords([patch])),
+      ...(corefile === undefined ? [] : [system('rollout', 'restart', COREDNS_OBJECT)]),
+      ...(isProven ? [proofShell(corefile !== undefined)] : []),
+    ].join('\n'),
+    inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
+  }),
+  startsPods: true,
+  predict: ({ corefile, replicas, fields }, view) =>
+    withCluster(view, ({ workloads, configMaps, objects }) => {
+      const now = workloads[WORKLOAD] ?? { annotations: {}, desired: 0, ready: 0, podNodes: [] };
+      const after = { ...now, desired: replicas ?? now.desired, isRolledOut: false, annotations: { ...now.annotations, [DNS_FIELDS_ANNOTATION]: fields } };
+      return {
+        workloads: { ...workloads, [WORKLOAD]: after },
+        ...(corefile !== undefined && { configMaps: { ...configMaps, [CONFIG_MAP]: { ...configMaps[CONFIG_MAP], Corefile: foreign(corefile.text) } } }),
+        ...(objects !== undefined && { objects: Object.fromEntries(Object.entries(objects).filter(([name]) => name !== COREDNS_OBJECT)) }),
+      };
+    }),
+};

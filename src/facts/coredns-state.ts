@@ -1,0 +1,47 @@
+import { parseQuantity } from '../model/dns.ts';
+import type { ClusterFacts } from './cluster-facts.ts';
+import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
+
+/** Annotation of the Deployment of CoreDNS. It lists the fields that the cluster file sets, with commas. They get kubeadm's values back when the file stops doing that. */
+export const DNS_FIELDS_ANNOTATION = 'kubewright.dev/dns-fields';
+export const COREDNS_OBJECT = 'deployment/coredns';
+
+export type Resources = Readonly<Partial<Record<string, Readonly<Partial<Record<string, string>>>>>>;
+
+/** The parts of CoreDNS that `spec.dns` can set. */
+export interface CoreDnsState {
+  /** Undefined until kubeadm has written it. */
+  readonly corefile: string | undefined;
+  readonly replicas: number;
+  /** Undefined if they were not read. */
+  readonly resources: Resources | undefined;
+  readonly fields: readonly string[];
+}
+
+interface DeploymentJson {
+  readonly spec?: { readonly template?: { readonly spec?: { readonly containers?: readonly { readonly name?: string; readonly resources?: Resources }[] } } };
+}
+
+/** Undefined if the cluster has no Deployment of CoreDNS. */
+export function coreDnsStateOf({ workloads, configMaps, objects }: ClusterFacts): CoreDnsState | undefined {
+  const workload = workloads[KUBEADM_ADDONS.coredns.workload];
+  if (workload === undefined) return undefined;
+  const containers = (objects?.[COREDNS_OBJECT] as DeploymentJson | null | undefined)?.spec?.template?.spec?.containers;
+  return {
+    corefile: configMaps[KUBEADM_ADDONS.coredns.configMap]?.['Corefile'],
+    replicas: workload.desired,
+    resources: Array.isArray(containers) ? containers.find((container) => container?.name === 'coredns')?.resources : undefined,
+    fields: (workload.annotations[DNS_FIELDS_ANNOTATION] ?? '').split(',').filter((field) => field !== ''),
+  };
+}
+
+/** Whether the Deployment has another value than the file sets. The API server writes amounts in its own way, such as `1024Mi` as `1Gi`. */
+export function differsIn(field: 'replicas' | 'resources', { replicas, resources }: CoreDnsState, dns: { readonly replicas?: number; readonly resources?: Resources }): boolean {
+  if (field === 'replicas') return dns.replicas !== undefined && dns.replicas !== replicas;
+  return dns.resources !== undefined && resources !== undefined && !isSame(resources, dns.resources);
+}
+
+function isSame(found: Resources, wanted: Resources): boolean {
+  const amount = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseQuantity(String(text)));
+  return (['requests', 'limits'] as const).every((group) => (['cpu', 'memory'] as const).every((name) => amount(found[group]?.[name]) === amount(wanted[group]?.[name])));
+}

@@ -1,0 +1,45 @@
+import { addressInRange } from './ranges.ts';
+import type { ClusterScoped } from './scope.ts';
+
+export const DEFAULT_DNS_DOMAIN = 'cluster.local';
+/** kubeadm gives the DNS service the tenth address of the service range. */
+export const DNS_INDEX = 10;
+
+/** Whether the DNS service has another address than kubeadm gives it. */
+export function hasOwnDnsAddress({ serviceCIDR, dnsAddress }: { readonly serviceCIDR: string; readonly dnsAddress: string }): boolean {
+  return dnsAddress !== addressInRange(serviceCIDR, DNS_INDEX);
+}
+
+/** `resources` of a container. */
+export type DnsResources = Readonly<Partial<Record<'requests' | 'limits', Readonly<Partial<Record<'cpu' | 'memory', ClusterScoped<string>>>>>>>;
+
+/** What the cluster file adds to the Corefile. */
+export interface CorefileSettings {
+  /** If absent, the Corefile keeps its own. */
+  readonly upstreams?: readonly ClusterScoped<string>[];
+  /** Sorted by domain. */
+  readonly stubDomains?: readonly { readonly domain: ClusterScoped<string>; readonly servers: readonly ClusterScoped<string>[] }[];
+  /** Lines for the server block of all names. */
+  readonly extraPlugins?: ClusterScoped<string>;
+  /** Further server blocks. */
+  readonly extraServers?: ClusterScoped<string>;
+}
+
+/** `spec.dns` without the domain and the address, which are part of the network. Each field is absent if the file does not set it. */
+export interface DnsSettings extends CorefileSettings {
+  /** The user runs the DNS servers. kubewright neither creates nor changes them. */
+  readonly provider?: 'none';
+  /** The name servers of pods, instead of the address of the DNS service. */
+  readonly clusterDNS?: readonly ClusterScoped<string>[];
+  readonly replicas?: ClusterScoped<number>;
+  readonly resources?: DnsResources;
+}
+
+const UNITS: Readonly<Record<string, number>> = { m: 1e-3, '': 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40 };
+
+/** Thousandths. */
+export function parseQuantity(text: string): number | undefined {
+  const [, number, unit = '?'] = /^([\d.]+)([A-Za-z]*)$/.exec(text) ?? [];
+  const factor = UNITS[unit];
+  return factor === undefined ? undefined : Math.round(Number(number) * factor * 1000);
+}

@@ -1,0 +1,34 @@
+import { clusterScoped } from '../model/cluster-scoped.ts';
+import type { ClusterWide } from '../model/cluster.ts';
+import type { DnsResources, DnsSettings } from '../model/dns.ts';
+import type { ClusterScoped } from '../model/scope.ts';
+import { compareStrings } from '../util/canonical-json.ts';
+import type { ClusterFile } from './schema.ts';
+
+type DnsEntry = ClusterFile['spec']['dns'];
+
+const scoped = (texts: readonly string[]): readonly ClusterScoped<string>[] => [...new Set(texts)].map((text) => clusterScoped(text));
+
+/** Empty if the file sets nothing, so that such a cluster keeps its digest. */
+export function resolveDns({ provider, clusterDNS, replicas, resources, upstreams, stubDomains, extraPlugins = '', extraServers = '' }: DnsEntry): Pick<ClusterWide, 'dns'> {
+  const stubs = Object.entries(stubDomains).sort(([a], [b]) => compareStrings(a, b));
+  const dns: DnsSettings = {
+    ...(provider === 'none' && { provider }),
+    ...(clusterDNS !== undefined && { clusterDNS: scoped(clusterDNS) }),
+    ...(replicas !== undefined && { replicas: clusterScoped(replicas) }),
+    ...(resources !== undefined && { resources: resolveResources(resources) }),
+    ...(upstreams !== undefined && { upstreams: scoped(upstreams) }),
+    ...(stubs.length > 0 && { stubDomains: stubs.map(([domain, servers]) => ({ domain: clusterScoped(domain), servers: scoped(servers) })) }),
+    ...(extraPlugins.trim() !== '' && { extraPlugins: clusterScoped(extraPlugins) }),
+    ...(extraServers.trim() !== '' && { extraServers: clusterScoped(extraServers) }),
+  };
+  return Object.keys(dns).length === 0 ? {} : { dns };
+}
+
+function resolveResources(resources: NonNullable<DnsEntry['resources']>): DnsResources {
+  const groups = Object.entries(resources).flatMap(([group, amounts = {}]) => {
+    const entries = Object.entries(amounts).map(([name, amount]) => [name, clusterScoped(String(amount))] as const);
+    return entries.length === 0 ? [] : [[group, Object.fromEntries(entries)] as const];
+  });
+  return Object.fromEntries(groups);
+}
