@@ -18,6 +18,7 @@ spec:
     policy: enabled # NetworkPolicies take effect
     podCIDR: 10.244.0.0/16
     serviceCIDR: 10.96.0.0/16
+    # For a dual-stack cluster, write ipv6: {} here, and an ipv6Address: under each node.
 
   # Pod Security Standard of namespaces without their own labels. The value baseline rejects pods that use their node.
   # podSecurity: baseline
@@ -43,6 +44,7 @@ spec:
   # controlPlane:
   #   certSANs: [k8s.example.com]
   #   certificateRenewalDays: 90
+  #   schedulable: true # they run applications too
   #   apiServer:
   #     extraArgs:
   #       event-ttl: 2h
@@ -57,8 +59,12 @@ spec:
   #   config:
   #     maxPods: 200
 
-  # Fields of KubeProxyConfiguration, which all nodes share.
+  # Lets Prometheus reach the scheduler, the controller manager, etcd and kube-proxy. The last two ask for no login.
+  # monitoring: { exposeMetrics: true }
+
+  # The mode of kube-proxy, and fields of KubeProxyConfiguration, which all nodes share.
   # kubeProxy:
+  #   mode: nftables # or iptables, ipvs, none
   #   config:
   #     conntrack: { tcpCloseWaitTimeout: 30m }
 

@@ -56,3 +56,8 @@ export function addressOf(subnet: string, machine: MachineName): string {
 function hostOf(subnet: string, host: number): string {
   return subnet.replace(/\.0\/24$/, `.${host}`);
 }
+
+/** The IPv6 address that goes with an IPv4 address of the lab, in a /64. Both end with the same digits. */
+export function ipv6Of(labIndex: number, address: string): string {
+  return `fd00:88:${labIndex + 1}::${address.slice(address.lastIndexOf('.') + 1)}`;
+}

@@ -29,6 +29,8 @@ export interface LabState {
   readonly system?: LabSystem;
   /** Whether that root filesystem is for virtual machines. */
   readonly isVm?: true;
+  /** Its machines also reach each other over IPv6. */
+  readonly hasIPv6?: true;
   readonly machines: readonly LabMachineState[];
 }
 

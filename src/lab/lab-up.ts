@@ -30,6 +30,8 @@ export interface LabRequest {
   readonly isVm?: boolean | undefined;
   /** An IPv4 /24. Default: the first demo range that nothing on this host uses. */
   readonly subnet?: string | undefined;
+  /** The machines of a new lab also get IPv6 addresses. */
+  readonly hasIPv6?: boolean | undefined;
 }
 
 /** From linux/magic.h. An overlayfs cannot have another overlayfs as its upper directory. */
@@ -83,6 +85,8 @@ async function ensureState(request: LabRequest, run: LabRun): Promise<LabState> 
     throw new AppError('refused', `lab ${known.name} has range ${known.subnet}, not ${request.subnet}`, {
       hint: `remove --subnet, or delete the lab with: kubewright lab down --name ${known.name}`,
     });
+  if (known && request.hasIPv6 === true && known.hasIPv6 !== true)
+    throw new AppError('refused', `lab ${known.name} has no IPv6`, { hint: `remove --ipv6, or delete the lab with: kubewright lab down --name ${known.name}` });
   const lab = await withMachines(known ?? (await newState(request, run)), request, run);
   await writeLabState(lab);
   return lab;
@@ -101,7 +105,7 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   for (let index = 0; index <= MAX_LAB_INDEX; index += 1) {
     const subnet = request.subnet ?? chooseSubnet(index, taken);
     if (subnet === undefined || usedIndexes.has(index) || usedBridges.has(bridgeName(index))) continue;
-    const lab: LabState = { name: request.name, index, subnet, rootfs, system, ...(isVm && { isVm }), machines: [] };
+    const lab: LabState = { name: request.name, index, subnet, rootfs, system, ...(isVm && { isVm }), ...(request.hasIPv6 === true && { hasIPv6: true }), machines: [] };
     await writeLabState(lab);
     if (await ensureBridge(lab)) return lab;
   }

@@ -1,7 +1,7 @@
 import { access, chmod, chown, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { runProgram } from '../process/run-program.ts';
-import { gatewayOf } from './lab-addresses.ts';
+import { gatewayOf, ipv6Of } from './lab-addresses.ts';
 import type { LabMachineState, LabState } from './lab-state.ts';
 import { labPaths, machinePaths, machinePathsIn } from './lab-paths.ts';
 import type { LabRun } from './lab-lock.ts';
@@ -68,7 +68,9 @@ export async function ensureMachineFiles(lab: LabState, machine: LabMachineState
 /** Text files that differ between machines. */
 export function identityFiles(lab: LabState, machine: LabMachineState): Readonly<Record<string, string>> {
   const { name, address, isVm = false } = machine;
-  const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway: gatewayOf(lab.subnet) };
+  const gateway = gatewayOf(lab.subnet);
+  const ipv6 = lab.hasIPv6 === true && { ipv6: { address: ipv6Of(lab.index, address), gateway: ipv6Of(lab.index, gateway) } };
+  const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway, ...ipv6 };
   return { 'etc/hostname': `${name}\n`, ...describeSystem(systemOf(lab, machine)).networkFiles(name, link), ...(isVm ? { 'etc/fstab': VM_FSTAB } : HOST_KERNEL_MASKS) };
 }
 

@@ -17,6 +17,7 @@ function plainNode(node: ClusterNode): object {
     name: node.name,
     role: node.role,
     address: node.address.openFor(node.name),
+    ...(node.ipv6Address !== undefined && { ipv6Address: node.ipv6Address.openFor(node.name) }),
     labels: node.labels.openFor(node.name),
     taints: node.taints.openFor(node.name),
     args: node.args.openFor(node.name),

@@ -130,6 +130,8 @@ export interface ClusterWide {
     readonly policy?: 'enabled' | 'disabled';
     readonly podCIDR: ClusterScoped<string>;
     readonly serviceCIDR: ClusterScoped<string>;
+    /** Set in a dual-stack cluster. */
+    readonly ipv6?: { readonly podCIDR: ClusterScoped<string>; readonly serviceCIDR: ClusterScoped<string> };
     readonly dnsDomain: ClusterScoped<string>;
     /** Address of the DNS service. By default the tenth of `serviceCIDR`, as in kubeadm. */
     readonly dnsAddress: ClusterScoped<string>;
@@ -173,6 +175,8 @@ export interface ClusterNode {
   readonly role: Role;
   /** IPv4 address that other nodes use. */
   readonly address: NodeScoped<string>;
+  /** Set in a dual-stack cluster. etcd and the API servers do not use it. */
+  readonly ipv6Address?: NodeScoped<string>;
   readonly labels: NodeScoped<Readonly<Record<string, string>>>;
   readonly taints: NodeScoped<readonly Taint[]>;
   /** Flags only for this node's components. Workers have none. */

@@ -16,14 +16,16 @@ export type RuleParts =
   | { readonly chain: 'input'; readonly port: string; readonly protocol: string; readonly range: string }
   | { readonly chain: 'forward'; readonly side: 'from' | 'to'; readonly range: string };
 
-const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?)$/;
+const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?|[\da-f]*:[\da-f:]+(?:\/\d{1,3})?)$/;
 
-/** Undefined if the text is no rule. The parts contain only digits, letters, dots and a slash. */
+/** Undefined if the text is no rule. The parts contain only digits, letters, dots, colons and a slash. */
 export function partsOfRule(rule: FirewallRule): RuleParts | undefined {
   const [, port, protocol = '', side, range] = RULE.exec(rule) ?? [];
   if (range === undefined) return undefined;
   return port === undefined ? { chain: 'forward', side: side === 'to' ? 'to' : 'from', range } : { chain: 'input', port, protocol, range };
 }
+
+export const familyOfRule = ({ range }: RuleParts): 'ipv4' | 'ipv6' => (range.includes(':') ? 'ipv6' : 'ipv4');
 
 /** A node that the rules must admit. */
 export interface Peer {
@@ -32,30 +34,32 @@ export interface Peer {
 }
 
 interface RuleSettings extends PortSettings {
-  readonly network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR'>;
+  readonly network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR' | 'ipv6'>;
 }
 
+const SINGLE_ADDRESS = /(?<=\.\d+)\/32$|\/128$/;
+
 /** ufw shows a range of one address as the address. */
-const inputRule = ({ port, protocol }: Pick<NodePort, 'port' | 'protocol'>, range: string): FirewallRule => `${port}/${protocol} from ${range.replace(/\/32$/, '')}`;
+const inputRule = ({ port, protocol }: Pick<NodePort, 'port' | 'protocol'>, range: string): FirewallRule => `${port}/${protocol} from ${range.replace(SINGLE_ADDRESS, '')}`;
 
 /** Rules for a node of this role. `peers`: the control planes, and nodes that the settings do not contain. */
 export function rulesFor(role: Role, wide: RuleSettings, { nodeNetworks, otherNodes, apiClients }: FirewallSettings, peers: readonly Peer[]): readonly FirewallRule[] {
-  const { podCIDR, serviceCIDR } = wide.network;
+  const families = [wide.network, ...(wide.network.ipv6 === undefined ? [] : [wide.network.ipv6])];
   const controlPlanes = peers.filter((peer) => peer.role === 'control-plane').map(({ address }) => address);
   const nodes = [...nodeNetworks, ...otherNodes.members, ...peers.map(({ address }) => address)];
   const sourcesOf = (port: NodePort): readonly string[] => {
     if (port.from !== 'all') return port.from === 'control-plane' ? controlPlanes : [];
     // Packets of pods reach their own node with the address of the pod.
-    const pods = port.protocol === 'tcp' && port !== sharePort ? [podCIDR] : [];
+    const pods = port.protocol === 'tcp' && port !== sharePort ? families.map(({ podCIDR }) => podCIDR) : [];
     return [...nodes, ...pods, ...(port.port === API_SERVER_PORT ? apiClients : [])];
   };
   const input = [...portsOf(role, wide), sharePort].flatMap((port) => widest(sourcesOf(port)).map((range) => inputRule(port, range)));
-  return sortedRules([...input, `forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`]);
+  return sortedRules([...input, ...families.flatMap(({ podCIDR, serviceCIDR }) => [`forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`])]);
 }
 
 /** Leaves out sources that another one contains. */
 function widest(sources: readonly string[]): readonly string[] {
-  const ranges = sources.filter((source) => source.includes('/') && !source.endsWith('/32'));
+  const ranges = sources.filter((source) => source.includes('/') && !SINGLE_ADDRESS.test(source));
   return sources.filter((source) => !ranges.some((range) => range !== source && isWithinRange(source, range)));
 }
 

@@ -1,4 +1,5 @@
 import ipaddr from 'ipaddr.js';
+import { ipv6Overlap, ipv6Prefix } from './ipv6.ts';
 
 /** An IPv4 network, such as `10.244.0.0/16`. `parseRange` removes its host bits. */
 export interface IPv4Range {
@@ -53,8 +54,9 @@ export function rangeContains(range: IPv4Range, address: string): boolean {
   return range.first <= number && number <= range.last;
 }
 
-/** Whether all of `inner` lies in `outer`. Each is a range or a single address. False for other texts. */
+/** Whether all of `inner` lies in `outer`. Each is a range or a single address, of either family. False for other texts. */
 export function isWithinRange(inner: string, outer: string): boolean {
+  if (outer.includes(':')) return ipv6Overlap(inner, outer) && ipv6Prefix(inner) >= ipv6Prefix(outer);
   const [small, large] = [inner, outer].map((text) => parseRange(text.includes('/') ? text : `${text}/32`));
   return small !== undefined && large !== undefined && large.first <= small.first && small.last <= large.last;
 }

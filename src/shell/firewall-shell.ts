@@ -7,6 +7,9 @@ export const IS_FIREWALLD_ACTIVE = 'systemctl is-active -q firewalld.service';
 export const UFW_COMMENT = 'kubewright';
 export const UFW_MARK = 'comment=6b756265777269676874';
 export const UFW_RULES = '/etc/ufw/user.rules';
+export const UFW_IPV6_RULES = '/etc/ufw/user6.rules';
+/** Prints the rules of both families. */
+export const PRINT_UFW_RULES = `{ cat ${UFW_RULES}; [ ! -e ${UFW_IPV6_RULES} ] || cat ${UFW_IPV6_RULES}; }`;
 
 /** kubewright's policies in firewalld, by the packets that they see. A name has at most 17 characters. */
 export const POLICIES = { input: 'kubewright-input', forward: 'kubewright-pods' } as const;
@@ -25,7 +28,7 @@ export const RELOAD_FIREWALLD = `{
 }`;
 
 /** Removes all of kubewright's rules, also if ufw is off by now. A line has ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION COMMENT. */
-export const UFW_RULES_AWAY = `rules=$(sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p' ${UFW_RULES})
+export const UFW_RULES_AWAY = `rules=$(${PRINT_UFW_RULES} | sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p')
 printf '%s\\n' "$rules" | while read -r action protocol port to _ from _; do
   case $action in
     allow) ufw delete allow proto "$protocol" from "$from" to "$to" port "$port" < /dev/null ;;

@@ -18,7 +18,7 @@ kw_ip_sets_away() {
       while (length $answer >= 16) {
         my ($size, $type) = unpack "LS", $answer;
         last READ if $type == 2 || $type == 3 || $size < 16;
-        $sets{$1} = 1 if substr($answer, 16, $size - 16) =~ /(KUBE-(?:SRC|DST)-[A-Z0-9]+)\\0/;
+        $sets{$1} = 1 if substr($answer, 16, $size - 16) =~ /((?:inet6:)?KUBE-(?:SRC|DST)-[A-Z0-9]+)\\0/;
         $answer = substr $answer, ($size + 3) & ~3;
       }
     }

@@ -77,7 +77,7 @@ it('exposes metrics, and closes them again', async () => {
   const world = running();
   const manifests = (): string => (['kube-scheduler', 'kube-controller-manager', 'etcd'] as const).map((name) => world.machine('cp-1').text(manifestPath(name))).join('');
   await settle(world, { exposeMetrics: true });
-  expect(manifests().match(/--[a-z-]+=\S*0\.0\.0\.0\S*/g)).toEqual(['--bind-address=0.0.0.0', '--bind-address=0.0.0.0', '--listen-metrics-urls=http://0.0.0.0:2381']);
+  expect(manifests().match(/--[a-z-]+=\S*0\.0\.0\.0(:\d+)?/g)).toEqual(['--bind-address=0.0.0.0', '--bind-address=0.0.0.0', '--listen-metrics-urls=http://0.0.0.0:2381']);
   expect(configOf(world)).toMatchObject({ metricsBindAddress: '0.0.0.0:10249' });
   await settle(world, {});
   expect(manifests()).not.toContain('0.0.0.0');

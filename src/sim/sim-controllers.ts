@@ -74,7 +74,7 @@ function register(world: SimWorld, machine: SimMachine): void {
   const address = kubelet?.args.find((word) => word.startsWith('--node-ip='))?.slice('--node-ip='.length);
   const fresh = { name: machine.name, isReady: false, isControlPlane: false, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' };
   const node = world.cluster?.nodes[machine.name] ?? fresh;
-  world.cluster?.put({ ...node, internalIPs: address === undefined ? [] : [address], kubeletVersion: machine.kubeletVersion });
+  world.cluster?.put({ ...node, internalIPs: address?.split(',') ?? [], kubeletVersion: machine.kubeletVersion });
   machine.hasRegistered = true;
 }
 

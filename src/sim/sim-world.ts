@@ -17,6 +17,7 @@ import { apiServerVersion } from './versions.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
 import type { WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
+import { addressesOf } from '../model/dual-stack.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
@@ -75,6 +76,7 @@ export class SimWorld {
     this.name = cluster.wide.name;
     this.clock = clock;
     this.machines = new Map(cluster.nodes.map(({ name, address }) => [toHostId(name), new SimMachine(name, address.openFor(name))]));
+    for (const node of cluster.nodes) if (node.ipv6Address !== undefined) this.machine(node.name).setAddresses(...addressesOf(node));
   }
 
   machine(name: string): SimMachine {

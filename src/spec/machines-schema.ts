@@ -1,16 +1,19 @@
 import { z } from 'zod';
 import { formatRange, parseRange } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
+import { canonicalIPv6, ipv6Network, isIPv6Range } from '../model/ipv6.ts';
 
 const hasNoHostBits = (text: string): boolean => {
+  if (isIPv6Range(text)) return ipv6Network(text) === canonicalIPv6(text);
   const parsed = parseRange(text);
   return parsed === undefined || formatRange(parsed) === text;
 };
 
 const range = z
   .string()
-  .refine((text) => parseRange(text) !== undefined, { error: 'range-invalid' satisfies ProblemCode })
-  .refine(hasNoHostBits, { error: 'network-host-bits' satisfies ProblemCode });
+  .refine((text) => parseRange(text) !== undefined || isIPv6Range(text), { error: 'range-invalid' satisfies ProblemCode })
+  .refine(hasNoHostBits, { error: 'network-host-bits' satisfies ProblemCode })
+  .overwrite(canonicalIPv6);
 
 /** `spec.machines`. */
 export const machinesSchema = z.strictObject({

@@ -21,6 +21,9 @@ const nodes = (...list: readonly string[]): string => clusterText({ nodes: list 
 const endpoint = (setting: string): string => clusterText({ spec: `endpoint: { ${setting} }` });
 const inline = (key: string, content: string): string => clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
 
+const dual = (ranges: string, ...addresses: readonly string[]): string =>
+  clusterText({ spec: `network: { ipv6: { ${ranges} } }`, nodes: addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: ${address}`)) });
+
 const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
 /** Settings for uploads, with others that are right. */
 const upload = (settings: string): string =>
@@ -101,6 +104,10 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'san-invalid': [clusterText({ spec: 'controlPlane: { certSANs: [k8s.example.com, ¦"https://k8s.example.com"] }' })],
   'san-of-node': ['10.0.0.21', 'w-1'].map((san) => clusterText({ spec: `controlPlane: { certSANs: [¦${san}] }`, nodes: [controlPlane(1), worker('labels: {}')] })),
   'san-of-control-plane': [clusterText({ spec: 'controlPlane: { certSANs: [¦10.0.0.11] }' }), clusterText({ spec: 'controlPlane: { certSANs: [¦cp-2] }' })],
+  'ipv6-range-invalid': [dual('podCIDR: ¦10.0.0.0/16', '"2001:db8::1"'), dual('serviceCIDR: ¦"fd00::/129"', '"2001:db8::1"')],
+  'ipv6-address-invalid': [dual('', '¦"fe80::1%eth0"'), dual('', '¦10.0.0.11')],
+  'ipv6-address-missing': [clusterText({ spec: 'network: { ipv6: {} }', nodes: [`¦${controlPlane(1)}`] })],
+  'ipv6-address-unused': [nodes(controlPlane(1, '¦ipv6Address: "2001:db8::1"'))],
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
   'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
 

@@ -81,6 +81,14 @@ export const problemCodes = {
   ),
 
   'range-invalid': form('is not an IPv4 range', 'kubewright passes it to Kubernetes unchanged', 'address/prefix, like 10.244.0.0/16'),
+  'ipv6-range-invalid': form('is not an IPv6 range', 'kubewright passes it to Kubernetes', 'address/prefix, like fd00:10:244::/56'),
+  'ipv6-address-invalid': form('is not an IPv6 address', 'other nodes connect to exactly this address', 'hexadecimal groups without a zone or a prefix, like 2001:db8::11'),
+  'ipv6-address-missing': error(
+    'a node of a dual-stack cluster has no IPv6 address',
+    'its pods could not reach those of other nodes over IPv6',
+    'write ipv6Address under the node',
+  ),
+  'ipv6-address-unused': error('a node has an IPv6 address, but the cluster is not dual-stack', 'it would have no effect', 'remove it, or write ipv6: {} under spec.network'),
   'range-host-bits': error('the address of a range has bits after its prefix', 'Kubernetes programs interpret such a range in different ways', 'write the network itself'),
   'network-host-bits': form('has bits after its prefix', 'firewalls interpret such a range in different ways', 'the network itself, like 10.0.0.0/24'),
   'node-networks-missing': warning(

@@ -92,6 +92,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       ...(network.policy !== undefined && { policy: network.policy }),
       podCIDR: clusterScoped(network.podCIDR),
       serviceCIDR: clusterScoped(network.serviceCIDR),
+      ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
       dnsDomain: clusterScoped(spec.dns.domain),
       dnsAddress: clusterScoped(spec.dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
     },
@@ -165,6 +166,7 @@ function resolveNode(entry: NodeEntry, index: number, located: LocatedDocument):
     name,
     role: roleOf(entry),
     address: new NodeScoped(name, entry.address),
+    ...(entry.ipv6Address !== undefined && { ipv6Address: new NodeScoped(name, entry.ipv6Address) }),
     labels: new NodeScoped(name, Object.fromEntries(Object.entries(entry.labels).sort(([a], [b]) => compareStrings(a, b)))),
     taints: new NodeScoped(name, entry.taints.flatMap((taint) => parseTaint(taint) ?? []).sort(compareTaints)),
     args: new NodeScoped(

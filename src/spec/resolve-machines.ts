@@ -20,7 +20,9 @@ export function resolveMachines(spec: ClusterFile['spec']): Pick<ClusterWide, 'm
 }
 
 function resolveFirewall({ machines: { nodeNetworks, apiClients }, nodes }: ClusterFile['spec']): FirewallSettings {
-  const outside = nodes.map(({ address }) => address).filter((address) => !nodeNetworks.some((network) => isWithinRange(address, network)));
+  const outside = nodes
+    .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])])
+    .filter((address) => !nodeNetworks.some((network) => isWithinRange(address, network)));
   return { nodeNetworks: sorted(nodeNetworks), otherNodes: membership(outside, String), apiClients: sorted(apiClients) };
 }
 

@@ -14,6 +14,7 @@ import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
 import { workloadKeys } from './rollout-schema.ts';
+import { ipv6AddressSchema, ipv6Schema } from './ipv6-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -43,6 +44,7 @@ const network = z.strictObject({
     ),
   podCIDR: form('range-invalid', isRange).default(DEFAULT_RANGES.podCIDR).describe('IPv4 range of the pods. Each node gets a /24 of it. It cannot change later'),
   serviceCIDR: form('range-invalid', isRange).default(DEFAULT_RANGES.serviceCIDR).describe('IPv4 range of the services. It cannot change later'),
+  ipv6: ipv6Schema,
 });
 
 const user = form('ssh-user-invalid', isSshUser);
@@ -100,6 +102,7 @@ const pool = z.strictObject({
 const node = z.strictObject({
   name: form('node-name-invalid', isNodeName).describe('Kubernetes node name. If you change it, the node leaves the cluster and joins again'),
   address: form('address-invalid', isIPv4Address).describe('IPv4 address that other nodes use'),
+  ipv6Address: ipv6AddressSchema,
   pool: z.string().optional().describe('pool under spec.pools with settings for this node. Settings of the node itself have precedence'),
   role: z.enum(roles).optional().describe('control-plane or worker. It can come from the pool'),
   labels: labels.describe('labels of the node object'),

@@ -1,7 +1,7 @@
 import { firewallKey } from '../../facts/machine/machine-keys.ts';
 import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
-import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { familyOfRule, partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
+import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_RULES } from '../../shell/firewall-shell.ts';
 import { recordState } from '../../shell/machine-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
@@ -27,14 +27,15 @@ function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
 
 /** ufw skips a rule without an error if it has one for the same packets with another action. */
 function ufwCheck(rule: RuleParts): string {
-  const ends = rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any 0.0.0.0/0` : `0.0.0.0/0 any ${rule.range}`;
+  const [anywhere, file] = familyOfRule(rule) === 'ipv4' ? ['0.0.0.0/0', UFW_RULES] : ['::/0', UFW_IPV6_RULES];
+  const ends = rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any ${anywhere}` : `${anywhere} any ${rule.range}`;
   const tuple = rule.chain === 'forward' ? `route:allow[^ ]* any any ${ends}` : `allow[^ ]* ${rule.protocol} ${rule.port} ${ends}`;
-  return `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${UFW_RULES} || { echo ${quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`)}; exit 1; }`;
+  return `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${file} || { echo ${quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`)}; exit 1; }`;
 }
 
 function richRule(rule: RuleParts): string {
-  if (rule.chain === 'forward') return `rule family="ipv4" ${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`;
-  return `rule family="ipv4" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
+  if (rule.chain === 'forward') return `rule family="${familyOfRule(rule)}" ${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`;
+  return `rule family="${familyOfRule(rule)}" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
 }
 
 /** One call for each policy, because each takes half a second. A rule that is there already causes only a warning. */

@@ -139,7 +139,8 @@ async function observeFromPods(
   { nodes }: ExpectedCluster,
   apiServers: AsyncIterable<HostId> | Iterable<HostId>,
 ): Promise<PodsSeen> {
-  const ask = { dnsDomain: cluster.wide.network.dnsDomain, nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0, patience: PATIENCE };
+  const { dnsDomain, ipv6 } = cluster.wide.network;
+  const ask = { dnsDomain, isDualStack: ipv6 !== undefined, nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0, patience: PATIENCE };
   for await (const hostId of apiServers) {
     const host = fleet.get(hostId);
     if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;

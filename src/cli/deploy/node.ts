@@ -41,7 +41,15 @@ export async function remove(this: CliContext, { allow = [], dead, ...flags }: R
 /** `node move`. Naming a node here permits it to leave and join again. */
 export async function move(this: CliContext, { allow = [], ...flags }: NodeFlags, ...nodes: readonly Placed[]): Promise<void> {
   const consents = nodes.map(({ name }) => ({ code: 'rejoin', node: name }));
-  await applyEdited(this, { ...flags, allow: [...allow, ...consents] }, { edits: nodes.map(({ name, address }) => ({ edit: 'set', name, field: 'address', value: address })) });
+  await applyEdited(
+    this,
+    { ...flags, allow: [...allow, ...consents] },
+    { edits: nodes.flatMap((node) => [{ edit: 'set', name: node.name, field: 'address', value: node.address } as const, ...ipv6Edits(node.name, node)]) },
+  );
+}
+
+function ipv6Edits(name: string, { ipv6Address }: Placed): readonly FileEdit[] {
+  return ipv6Address === undefined ? [] : [{ edit: 'set', name, field: 'ipv6Address', value: ipv6Address }];
 }
 
 export interface ReplaceFlags extends RemoveFlags {
@@ -62,7 +70,8 @@ function successionOf(name: string, successor: Placed | undefined): readonly Fil
   // This edit changes nothing, but it fails if the file does not have the node.
   if (successor === undefined) return [{ edit: 'set', name, field: 'name', value: name }];
   const address: FileEdit = { edit: 'set', name, field: 'address', value: successor.address, isOtherMachine: true };
-  return successor.name === name ? [address] : [address, { edit: 'set', name, field: 'name', value: successor.name }];
+  const addresses = [address, ...ipv6Edits(name, successor)];
+  return successor.name === name ? addresses : [...addresses, { edit: 'set', name, field: 'name', value: successor.name }];
 }
 
 function splitLabel(input: string): readonly [string, string] {

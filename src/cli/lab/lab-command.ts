@@ -34,6 +34,7 @@ const up = buildCommand<LabUpFlags, []>({
       subnet: { kind: 'parsed', parse: String, optional: true, placeholder: 'CIDR', brief: 'IPv4 /24 range; by default an unused one' },
       os: { kind: 'enum', values: SYSTEMS, optional: true, placeholder: 'SYSTEM', brief: 'system of new machines; by default that of the lab, or debian-12' },
       vm: { kind: 'boolean', optional: true, withNegated: false, brief: 'new machines are virtual machines with their own kernel, not containers' },
+      ipv6: { kind: 'boolean', optional: true, withNegated: false, brief: 'the machines of a new lab also get IPv6 addresses, for a dual-stack cluster' },
       ...commonFlags,
     },
     aliases: commonAliases,

@@ -17,6 +17,7 @@ export interface LabUpFlags extends LabFlags {
   readonly subnet?: string;
   readonly os?: LabSystem;
   readonly vm?: boolean;
+  readonly ipv6?: boolean;
 }
 
 /** The lab is optional if a machine is named. If there is only one lab, its name is not needed. */
@@ -26,8 +27,8 @@ export interface LabChoiceFlags extends CommonFlags {
 
 export async function up(this: CliContext, flags: LabUpFlags): Promise<void> {
   const { upLab } = await this.verbs.lab();
-  const { name, controlPlanes, workers, subnet, os: system, vm: isVm } = flags;
-  show(this, await upLab({ name, controlPlanes, workers, subnet, system, isVm }, runIn(this)));
+  const { name, controlPlanes, workers, subnet, os: system, vm: isVm, ipv6: hasIPv6 } = flags;
+  show(this, await upLab({ name, controlPlanes, workers, subnet, system, isVm, hasIPv6 }, runIn(this)));
   if (this.terminal.format === 'text') say(this.terminal, `next: kubewright lab cluster-file --name ${name} > cluster.yaml`);
 }
 

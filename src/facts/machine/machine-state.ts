@@ -1,6 +1,6 @@
 import type { Firewall, FirewallRule } from '../../model/firewall-rules.ts';
 import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, UFW_MARK, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, PRINT_UFW_RULES, UFW_MARK } from '../../shell/firewall-shell.ts';
 import { HAS_SELINUX_MODULE, PROGRAMS_DIR, SELINUX_MODE } from '../../shell/machine-shell.ts';
 import { linesOf } from '../observe/sections.ts';
 
@@ -24,7 +24,7 @@ export interface MachineState {
 const OWN_RICH_RULES = `awk '/^[^ \\t]/ { own = $1 ~ /^(${Object.values(POLICIES).join('|')})$/ } own && $1 == "rule" { $1 = $1; print "firewalld|" $0 }'`;
 
 /** Shell that prints what `parseMachineState` reads. It changes nothing. */
-export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; sed -n 's/^### tuple ### /ufw|/p' ${UFW_RULES}; }
+export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; ${PRINT_UFW_RULES} | sed -n 's/^### tuple ### /ufw|/p'; }
 ${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; }
 [ -e ${SELINUX_MODE} ] && {
   printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
@@ -57,20 +57,20 @@ function rulesIn(lines: readonly string[], read: (line: string) => string): read
   return sortedRules(lines.map(read).filter((rule) => partsOfRule(rule) !== undefined));
 }
 
-const ANYWHERE = '0.0.0.0/0';
+const isAnywhere = (range: string | undefined): boolean => range === '0.0.0.0/0' || range === '::/0';
 
 /** ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION. An action that logs has a suffix, and a rule for one interface has it in its direction. */
 function ufwRule(tuple: string): string {
   const [action = '', protocol, port, to, sourcePort, from, direction] = tuple.split(' ');
   if (sourcePort !== 'any' || direction !== 'in') return '';
-  if (/^allow(_|$)/.test(action)) return to === ANYWHERE ? `${port}/${protocol} from ${from}` : '';
+  if (/^allow(_|$)/.test(action)) return isAnywhere(to) ? `${port}/${protocol} from ${from}` : '';
   if (!/^route:allow(_|$)/.test(action) || protocol !== 'any' || port !== 'any') return '';
-  if (to === ANYWHERE) return `forward from ${from}`;
-  return from === ANYWHERE ? `forward to ${to}` : '';
+  if (isAnywhere(to)) return `forward from ${from}`;
+  return isAnywhere(from) ? `forward to ${to}` : '';
 }
 
 function richRule(line: string): string {
-  const [, side, range, port, protocol] = /^rule family="ipv4" (source|destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$/.exec(line) ?? [];
+  const [, side, range, port, protocol] = /^rule family="ipv[46]" (source|destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$/.exec(line) ?? [];
   if (side === undefined) return '';
   return `${port === undefined ? 'forward' : `${port}/${protocol}`} ${side === 'source' ? 'from' : 'to'} ${range}`;
 }

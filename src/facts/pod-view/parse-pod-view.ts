@@ -88,6 +88,8 @@ function questionOf(words: string): PodQuestion {
   const [ask, first = '', second = ''] = words.split(' ');
   if (ask === 'dns') return { ask, pod: first, podNode: second };
   if (ask === 'peer') return { ask, node: first };
+  if (ask === 'peer6') return { ask: 'peer', node: first, overIPv6: true };
+  if (ask === 'service6') return { ask: 'service', overIPv6: true };
   return { ask: ask === 'service' ? 'service' : 'name' };
 }
 
@@ -103,6 +105,7 @@ function judge(question: PodQuestion, response: string, pods: readonly PodFact[]
     const count = countDnsAnswers(response);
     return { isRight: count > 0, detail: `${count} addresses` };
   }
+  if (question.ask === 'service' && question.overIPv6 === true) return { isRight: pods.some(({ name }) => name === response.trim()), detail: response.trim() || 'an empty answer' };
   const expected = question.ask === 'peer' ? pods.find(({ node }) => node === question.node)?.name : HTTPS_SERVER_REPLY;
   return { isRight: expected !== undefined && response.trim() === expected, detail: response.trim() || 'an empty answer' };
 }

@@ -15,12 +15,12 @@ export interface PodFact {
 export type PodQuestion =
   /** Reach the API by the name of its service, through the pod's own resolver. */
   | { readonly ask: 'name' }
-  /** Reach the API by the ClusterIP of its service. */
-  | { readonly ask: 'service' }
+  /** Reach the API by the ClusterIP of its service. Over IPv6: reach any probe pod by the ClusterIP of theirs. */
+  | { readonly ask: 'service'; readonly overIPv6?: true }
   /** Resolve that name through one CoreDNS pod. */
   | { readonly ask: 'dns'; readonly pod: string; readonly podNode: string }
   /** Get an answer from the probe pod of another node. */
-  | { readonly ask: 'peer'; readonly node: string };
+  | { readonly ask: 'peer'; readonly node: string; readonly overIPv6?: true };
 
 export interface PodAnswer {
   /** Node of the pod that asked. */

@@ -9,6 +9,7 @@ import type { ProbeRun } from './probe-manifest.ts';
 import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL } from './probe-manifest.ts';
 import { AT_WORK_EXIT, deleteNamespaceOf, takeNamespace } from './take-namespace.ts';
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
+import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
 
 /** Input file of the script with the manifest of the probe. */
 export const PROBE_MANIFEST_INPUT = 'probe.json';
@@ -22,6 +23,8 @@ export interface PodViewRequest {
   readonly patience: PodViewPatience;
   /** Nodes on which no container starts. The script does not wait for their pods. */
   readonly unable?: readonly string[];
+  /** The pods also ask each other and a service over IPv6. */
+  readonly isDualStack?: boolean;
 }
 
 /** Number of other nodes that each node asks in a larger cluster. The questions then grow with the nodes and not with their square. */
@@ -127,10 +130,12 @@ const LISTS = [
  * everything.
  * Its exit code is 0 unless it is stopped. If another verification is running, it makes nothing, and its answer says so.
  */
-export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = [] }: PodViewRequest, run: ProbeRun): string {
+export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = [], isDualStack = false }: PodViewRequest, run: ProbeRun): string {
   const name = `kubernetes.default.svc.${dnsDomain}`;
   const withMetrics = nodesWithMetrics > 0;
-  const names = ['create', NODES.name, 'silent', 'rollout', 'rejection', 'warnings', ...LISTS.map((list) => list.name), 'asked', ...(withMetrics ? ['top'] : [])];
+  const lists = [...LISTS, ...(isDualStack ? ipv6Lists(inNamespace) : [])];
+  const [service, questions] = isDualStack ? [` && ${createIPv6Service(inNamespace)}`, `${QUESTIONS}\n${ipv6Questions(PEERS_PER_NODE)}`] : ['', QUESTIONS];
+  const names = ['create', NODES.name, 'silent', 'rollout', 'rejection', 'warnings', ...lists.map((list) => list.name), 'asked', ...(withMetrics ? ['top'] : [])];
   const give = (sections: readonly string[]): string => `{ ${printSections(sections)}\n} | kw_slot ${INSIDE_SLOT}`;
   return [
     OWN_DIRECTORY,
@@ -141,7 +146,7 @@ export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = 
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))}`,
     "echo 'starting a probe pod on every node'",
     `{ ${runSection(NODES)}; ${runSection(silentSection(unable))}; } & silent=$!`,
-    runSection({ name: 'create', shell: `${takeNamespace(run)}\n${kubectl('create', '--filename')} "$KW_IN/${PROBE_MANIFEST_INPUT}"` }),
+    runSection({ name: 'create', shell: `${takeNamespace(run)}\n${kubectl('create', '--filename')} "$KW_IN/${PROBE_MANIFEST_INPUT}"${service}` }),
     `if [ "$(cat "$d/create.exit")" -eq ${AT_WORK_EXIT} ]; then ${give(['create'])}; exit 0; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
@@ -149,10 +154,10 @@ export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = 
     runSection({ name: 'rejection', shell: '[ ! -e "$d/rejected" ] || cat "$d/rejected"' }),
     runSection({ name: 'warnings', shell: `[ "$(cat "$d/rollout.exit")" -eq 0 ] || ${WARNINGS}` }),
     'lists=',
-    ...LISTS.map((list) => `${runSection(list)} & lists="$lists $!"`),
+    ...lists.map((list) => `${runSection(list)} & lists="$lists $!"`),
     'wait $lists',
     "echo 'asking from inside the cluster'",
-    runSection({ name: 'asked', shell: `${QUESTIONS}\n${ASK_ALL}` }),
+    runSection({ name: 'asked', shell: `${questions}\n${ASK_ALL}` }),
     '[ -z "$top" ] || wait "$top"',
     give(names),
     "echo 'removing the probe pods'",

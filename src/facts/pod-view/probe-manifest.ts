@@ -67,3 +67,9 @@ export function probeManifest(image: string, { runId }: ProbeRun): string {
     spec: { selector: { matchLabels: LABELS }, template: { metadata: { labels }, spec: podSpec(image) } },
   });
 }
+
+/** It leads to the probe pods before they are Ready, so that kube-proxy has its rules by the time that they ask. */
+export function ipv6ServiceManifest(): string {
+  const spec = { ipFamilies: ['IPv6'], selector: LABELS, publishNotReadyAddresses: true, ports: [{ port: PROBE_PORT }] };
+  return JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata: { name: PROBE_NAME, labels: LABELS }, spec });
+}

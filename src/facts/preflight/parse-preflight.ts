@@ -3,6 +3,7 @@ import { fieldsOf, linesOf } from '../observe/sections.ts';
 import { parsePacketFilter } from './packet-filter.ts';
 import { parseLeftovers } from './parse-leftovers.ts';
 import type { PreflightFacts, LinkFact, ListenerFact, PlaceFact } from './preflight-facts.ts';
+import { parseIPv6Routes } from './ipv6-routes.ts';
 
 const KIBIBYTE = 1024;
 
@@ -25,6 +26,7 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     routes: of('route').flatMap(parseRoute),
     refusedRoutes: of('route').flatMap((line) => /^(?:blackhole|unreachable|prohibit) (\d\S*)/.exec(line)?.[1] ?? []),
     routingRules: of('rule'),
+    ...(of('route6').length > 0 && { ipv6Routes: parseIPv6Routes(of('route6'), of('kernel-ra')) }),
     hasDefaultRoute: !of('outbound').includes('no'),
     links: of('link').flatMap(parseLink),
     places: of('place').flatMap((line) => parsePlace(line, of('mount'))),

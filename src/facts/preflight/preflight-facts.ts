@@ -1,6 +1,7 @@
 import type { Fact } from '../../plan/fact.ts';
 import type { LeftoverFacts } from './leftover-facts.ts';
 import type { PacketChain } from './packet-filter.ts';
+import type { IPv6Route } from './ipv6-routes.ts';
 
 /** A socket on which a program listens. */
 export interface ListenerFact {
@@ -47,6 +48,8 @@ export interface PreflightFacts {
   readonly routingRules: readonly string[];
   /** Whether the kernel has a route to addresses outside its own networks. */
   readonly hasDefaultRoute: boolean;
+  /** Absent if there are none. */
+  readonly ipv6Routes?: readonly IPv6Route[];
   readonly links: readonly LinkFact[];
   readonly places: readonly PlaceFact[];
   /** Mean time of a small synced write on the disk for etcd's data, from the best of a few series. Infinite if no series finished. */

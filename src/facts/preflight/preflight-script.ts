@@ -5,6 +5,7 @@ import { LEFTOVERS } from './leftover-script.ts';
 import { HAS_NFTABLES, PACKET_FILTER } from './packet-filter.ts';
 import { KERNEL_FEATURE_NAMES } from './kernel-features.ts';
 import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE } from '../../shell/firewall-shell.ts';
+import { IPV6_ROUTES } from './ipv6-routes.ts';
 
 /** kubewright's first step writes this file on every machine. */
 const PREPARED = `${CONFIG_DIR}/api-proxy.cfg`;
@@ -92,6 +93,7 @@ const OF_FRESH_MACHINES = [
   `ip -4 rule show | sed -nE '/lookup (local|main|default)$/!s/^/rule|/p'`,
   // Asks the kernel which route it would use, from any table. This sends no packet. The address is reserved for documentation (RFC 5737).
   `ip -4 route get 198.51.100.1 >/dev/null 2>&1 || echo 'outbound|no'`,
+  IPV6_ROUTES,
   PLACE,
   DISK,
   `printf 'controllers|%s\\n' "$(cat /sys/fs/cgroup/cgroup.controllers)"`,

@@ -8,7 +8,7 @@ import { parseReported } from '../../model/reported.ts';
 
 /** The address with which the node joined, from the arguments of its kubelet. */
 function joinedAt(machine: MachineFacts): string | undefined {
-  return parseReported('address', valueOf(componentOf(machine, 'kubelet'), 'node-ip'));
+  return parseReported('address', valueOf(componentOf(machine, 'kubelet'), 'node-ip')?.split(',')[0]);
 }
 
 /** Explains why no API server answers if control planes have lost the addresses at which etcd knows their members. Undefined if none has. */

@@ -7,6 +7,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Rejoins } from './change.ts';
+import { addressesOf } from '../../model/dual-stack.ts';
 
 interface Member {
   readonly name: string;
@@ -69,9 +70,9 @@ function departure(member: Member, nodes: readonly ClusterNode[]): NodeChange {
 function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): NodeChange {
   const { name, role } = node;
   const { isControlPlane, internalIPs } = member;
-  const address = node.address.openFor(name);
+  const address = addressesOf(node).find((own) => !internalIPs.includes(own));
   const rejoins = (what: string): Rejoins => ({ change: 'rejoins', node: name, role: roleOf(member), to: name, what });
-  if (internalIPs.length > 0 && !internalIPs.includes(address)) return rejoins(`the file has the address ${address}, the cluster has ${internalIPs.join(', ')}`);
+  if (internalIPs.length > 0 && address !== undefined) return rejoins(`the file has the address ${address}, the cluster has ${internalIPs.join(', ')}`);
   const otherRole = `it is a ${role.replace('-', ' ')} in the file, and a ${roleOf(member).replace('-', ' ')} in the cluster`;
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);

@@ -6,6 +6,7 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { PATCHES_DIR } from '../files/patches.ts';
 import { KUBEADM_API } from './kubeadm-shared.ts';
+import { addressesOf } from '../../model/dual-stack.ts';
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 /** kubeadm's own default. Over a slow line, the last node may join hours after the first. The run revokes the token at its end. */
@@ -31,7 +32,7 @@ function nodeRegistration({ node }: NodeContext, facts: HostTraits, alsoIgnored:
   return {
     name: node.name,
     criSocket: CRI_SOCKET,
-    kubeletExtraArgs: [{ name: 'node-ip', value: node.address.openFor(node.name) }],
+    kubeletExtraArgs: [{ name: 'node-ip', value: addressesOf(node).join(',') }],
     // The images are already on the node, so kubeadm pulls nothing.
     imagePullPolicy: 'Never',
     ignorePreflightErrors: [...ignoredPreflightErrors(facts), ...alsoIgnored],

@@ -8,6 +8,7 @@ import type { ClusterScoped, SharedDocument } from '../../model/scope.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
@@ -30,7 +31,7 @@ export function clusterConfiguration(wide: ClusterWide, defaults: Features): Sha
     clusterName: wide.name,
     kubernetesVersion: text`v${wide.kubernetesVersion}`,
     controlPlaneEndpoint: text`${wide.endpoint.host}:${wide.endpoint.port}`,
-    networking: { podSubnet: wide.network.podCIDR, serviceSubnet: wide.network.serviceCIDR, dnsDomain: wide.network.dnsDomain },
+    networking: { podSubnet: rangesOf(wide.network, 'podCIDR'), serviceSubnet: rangesOf(wide.network, 'serviceCIDR'), dnsDomain: wide.network.dnsDomain },
     apiServer: { certSANs: wide.certSANs, ...extraArgs(flags('apiServer')), ...mounted('apiServer') },
     controllerManager: extraArgs(flags('controllerManager')),
     ...(flags('scheduler').length > 0 && { scheduler: { ...extraArgs(flags('scheduler')), ...mounted('scheduler') } }),
@@ -96,7 +97,7 @@ export function kubeProxyConfiguration(wide: ClusterWide, { leaveAlone }: Conntr
     kind: 'KubeProxyConfiguration',
     bindAddress: '0.0.0.0',
     clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf' },
-    clusterCIDR: wide.network.podCIDR,
+    clusterCIDR: rangesOf(wide.network, 'podCIDR'),
     // kubeadm ignores this document if kube-proxy is disabled.
     mode: wide.kubeProxyMode === 'none' ? 'iptables' : (wide.kubeProxyMode ?? 'iptables'),
   });

@@ -1,5 +1,6 @@
 import type { NodeContext } from '../../model/cluster.ts';
 import type { NodeFile } from './patches.ts';
+import { addressesOf } from '../../model/dual-stack.ts';
 
 /** Addresses that never leave the machine. */
 const LOOPBACK = ['localhost', '127.0.0.0/8'];
@@ -17,7 +18,7 @@ export function proxyVariables({ node, wide }: NodeContext): readonly (readonly 
   const { proxy, network, endpoint } = wide;
   if (proxy === undefined) return [];
   const { podCIDR, serviceCIDR, dnsDomain } = network;
-  const own = [...LOOPBACK, podCIDR, serviceCIDR, '.svc', `.${dnsDomain}`, endpoint.host, node.name, node.address.openFor(node.name)];
+  const own = [...LOOPBACK, podCIDR, serviceCIDR, '.svc', `.${dnsDomain}`, endpoint.host, node.name, ...addressesOf(node), ...Object.values(network.ipv6 ?? {})];
   return [
     ...(proxy.httpProxy === undefined ? [] : [['HTTP_PROXY', proxy.httpProxy] as const]),
     ...(proxy.httpsProxy === undefined ? [] : [['HTTPS_PROXY', proxy.httpsProxy] as const]),

@@ -12,6 +12,7 @@ import type { Planning } from '../deploy/planning.ts';
 import { hostIdOfNode } from '../deploy/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { POLICY_PATHS, policyFiles } from './machine-files.ts';
+import { isIPv4Address } from '../../model/ranges.ts';
 
 /** Nodes that leave or move keep working at the address in their Node object, until the plan deletes it. */
 const registeredKey = clusterKey(
@@ -19,7 +20,8 @@ const registeredKey = clusterKey(
   ({ nodes }): readonly Peer[] =>
     Object.values(nodes).flatMap(({ isControlPlane, internalIPs }) => {
       // A kubelet writes these itself. A single wrong address counts as a move, which the user must allow. One next to the right one would not.
-      const address = internalIPs.length === 1 ? parseReported('address', internalIPs[0]) : undefined;
+      const [only, ...others] = internalIPs.filter(isIPv4Address);
+      const address = others.length === 0 ? parseReported('address', only) : undefined;
       return address === undefined ? [] : [{ role: isControlPlane ? 'control-plane' : 'worker', address }];
     }),
   (peers) => peers.map(({ address }) => address).join(' '),

@@ -1,5 +1,5 @@
 import type { FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
-import { partsOfRule } from '../../model/firewall-rules.ts';
+import { familyOfRule, partsOfRule } from '../../model/firewall-rules.ts';
 import { POLICIES } from '../../shell/firewall-shell.ts';
 import { PROGRAMS_DIR, SELINUX_MODULE } from '../../shell/machine-shell.ts';
 import type { NodeFile } from '../files/patches.ts';
@@ -60,7 +60,7 @@ export function policyFiles(rules: readonly FirewallRule[]): readonly NodeFile[]
       '  <description>Written by kubewright.</description>',
       '  <ingress-zone name="ANY"/>',
       `  <egress-zone name="${chain === 'input' ? 'HOST' : 'ANY'}"/>`,
-      ...parts.filter((rule) => rule.chain === chain).map((rule) => `  <rule family="ipv4">${conditionsOf(rule)}<accept/></rule>`),
+      ...parts.filter((rule) => rule.chain === chain).map((rule) => `  <rule family="${familyOfRule(rule)}">${conditionsOf(rule)}<accept/></rule>`),
       '</policy>',
       '',
     ].join('\n'),

@@ -38,6 +38,7 @@ import { goal } from '../board/step-types.ts';
 import { firewallActions } from './firewall-actions.ts';
 import { kernelActions } from './machine-actions.ts';
 import { filesInUse } from '../settings/control-plane-files.ts';
+import { ipv6Actions } from './ipv6-actions.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -120,6 +121,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     ...kernelFiles(traits).map(file),
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
     ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
+    ...ipv6Actions(planning, context, traits),
     ...programActions(planning, context, isRuntimeKept),
     ...(isRuntimeKept ? [] : runtimeSettings(planning, context, traits)),
     proxyGoal(planning, context, CONTAINERD_UNIT),

@@ -5,6 +5,7 @@ import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import { addressesOf } from '../../model/dual-stack.ts';
 
 export const ADDRESSES_STEP = 'cluster/addresses';
 const DEADLINE_SECONDS = 180;
@@ -12,7 +13,7 @@ const DEADLINE_SECONDS = 180;
 /** Drafts the list that tells control planes which serving certificate a kubelet may have. It comes before the joins, because the approver works without a run of kubewright. */
 export function planAddresses({ board, defaults }: Planning, contexts: readonly NodeContext[], api: readonly DraftNeed[]): SomeStep {
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
-  const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, node.address.openFor(node.name)]));
+  const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressesOf(node).join(',')]));
   return board.add({
     id: ADDRESSES_STEP,
     title: 'list the addresses of the nodes',

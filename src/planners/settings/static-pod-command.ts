@@ -6,6 +6,7 @@ import type { Features } from '../../model/features.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import { kubeadmFlags } from './kubeadm-flags.ts';
 import type { FlagSource } from './kubeadm-flags.ts';
+import { rangesOf } from '../../model/dual-stack.ts';
 
 /** While the CAs are replaced, the controller manager signs with a CA of its own. */
 const OF_CA_ROTATION = `--cluster-signing-cert-file=${SIGNING_CA}`;
@@ -17,8 +18,8 @@ const sourceOf = ({ node, wide }: NodeContext): FlagSource => ({
   node: node.name,
   address: node.address.openFor(node.name),
   clusterName: wide.name,
-  podCIDR: wide.network.podCIDR,
-  serviceCIDR: wide.network.serviceCIDR,
+  podCIDR: rangesOf(wide.network, 'podCIDR'),
+  serviceCIDR: rangesOf(wide.network, 'serviceCIDR'),
   dnsDomain: wide.network.dnsDomain,
 });
 

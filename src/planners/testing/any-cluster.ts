@@ -9,6 +9,7 @@ import { loadCluster } from '../../spec/load-cluster.ts';
 export interface NodeEntry {
   readonly name: string;
   readonly address: string;
+  readonly ipv6Address?: string;
   readonly role: 'control-plane' | 'worker';
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly string[];
@@ -112,7 +113,7 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
     metadata: { name: 'demo' },
     spec: {
       kubernetes: { version },
-      network: { plugin, podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
+      network: { plugin, podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16', ...(nodes.some((node) => node.ipv6Address !== undefined) && { ipv6: {} }) },
       controlPlane: { certSANs, schedulable: entry.schedulable, apiServer: { extraArgs }, controllerManager, scheduler, etcd },
       podSecurity,
       kubelet: { config: kubelet },

@@ -32,13 +32,18 @@ export interface ManualFlagFact {
   readonly word: string;
 }
 
+interface Ranges {
+  readonly podCIDR: string;
+  readonly serviceCIDR: string;
+}
+
 /** Everything that preflight judges, before kubewright changes anything. */
 export interface PreflightInput {
   readonly wide: {
     readonly endpoint: { readonly host: string; readonly port: number };
     readonly proxy?: ClusterWide['proxy'];
     readonly machines?: ClusterWide['machines'];
-    readonly network: { readonly podCIDR: string; readonly serviceCIDR: string };
+    readonly network: Ranges & { readonly ipv6?: Ranges };
   };
   readonly parts: PartLists;
   readonly nodes: readonly ExpectedNode[];

@@ -14,6 +14,7 @@ import { distributionCases, distributionReports, prepared } from '../testing/pre
 import { harmlessUpgrades, unseenUpgrades, upgradeCases } from '../testing/preflight-upgrade-cases.ts';
 import type { PreflightInput } from './preflight-input.ts';
 import { preflightFindings, preflightProbes, preflightRules } from './preflight-rules.ts';
+import { ipv6Cases } from '../testing/preflight-ipv6-cases.ts';
 
 const nothing = { findings: [], unknown: [] };
 
@@ -52,7 +53,7 @@ it("packages that a machine lacks are nobody's complaint where an archive for it
 });
 
 describe('one wrong thing', () => {
-  it.each([...preflightCases, ...distributionCases, ...leftoverCases, ...upgradeCases])('%s', (...[, input, code, severity, node, evidence]) => {
+  it.each([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases])('%s', (...[, input, code, severity, node, evidence]) => {
     const { findings, unknown: unseen } = preflightFindings(input);
     expect(unseen).toEqual([]);
     expect(findings.map((finding) => [finding.code, finding.severity, finding.node])).toEqual([[code, severity, node]]);
@@ -60,7 +61,7 @@ describe('one wrong thing', () => {
   });
 
   it('is known for every rule', () => {
-    const fired = new Set([...preflightCases, ...distributionCases, ...leftoverCases, ...upgradeCases].map(([, , code]) => code)).add('cluster-unhealthy');
+    const fired = new Set([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases].map(([, , code]) => code)).add('cluster-unhealthy');
     expect(preflightRules.map(({ code }) => code).filter((code) => !fired.has(code))).toEqual([]);
   });
 

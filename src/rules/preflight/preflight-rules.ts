@@ -67,6 +67,7 @@ import { twinProductUuid } from './twin-product-uuid.ts';
 import { twinSshHostKey } from './twin-ssh-host-key.ts';
 import { cloudSetupEnabled } from './cloud-setup-enabled.ts';
 import { runtimeReplaced } from './runtime-replaced.ts';
+import { ipv6Unfit } from './ipv6-unfit.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -113,6 +114,7 @@ export const preflightRules: readonly PreflightRule[] = [
   sharingPrevented,
   mtuTooSmall,
   rangeOverRoute,
+  ipv6Unfit,
   defaultRouteMissing,
   cloudSetupEnabled,
   packetsRejected,

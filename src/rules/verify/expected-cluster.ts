@@ -9,6 +9,7 @@ export interface ExpectedNode {
   readonly name: string;
   readonly role: Role;
   readonly address: string;
+  readonly ipv6Address?: string;
   /** From the node's labels in the cluster file. */
   readonly zone?: string;
 }
@@ -36,9 +37,9 @@ export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
   return {
     name: wide.name,
     endpoint: { host: wide.endpoint.host, port: wide.endpoint.port },
-    nodes: nodes.map(({ name, role, address, labels }) => {
+    nodes: nodes.map(({ name, role, address, ipv6Address, labels }) => {
       const zone = labels.openFor(name)[ZONE_LABEL];
-      return { name, role, address: address.openFor(name), ...(zone !== undefined && { zone }) };
+      return { name, role, address: address.openFor(name), ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }), ...(zone !== undefined && { zone }) };
     }),
     ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) && wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
@@ -51,6 +52,11 @@ export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
 
 export function controlPlanesOf({ nodes }: Pick<ExpectedCluster, 'nodes'>): readonly ExpectedNode[] {
   return nodes.filter(({ role }) => role === 'control-plane');
+}
+
+/** IPv4 first. */
+export function ownAddressesOf({ address, ipv6Address }: ExpectedNode): readonly string[] {
+  return ipv6Address === undefined ? [address] : [address, ipv6Address];
 }
 
 /** URL of the API at a control plane's own address. */

@@ -5,15 +5,18 @@ import { flagsOf } from './evidence/component-flags.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
+import { ownAddressesOf } from './expected-cluster.ts';
 
-function judgeKubelet({ processes }: HostFacts, { name, address }: ExpectedNode): readonly Verdict[] {
+function judgeKubelet({ processes }: HostFacts, own: ExpectedNode): readonly Verdict[] {
+  const [name, address] = [own.name, ownAddressesOf(own).join(',')];
   const kubelets = processes.filter((process) => process.name === 'kubelet');
   if (kubelets.length === 0) return complainOf(['kubelet does not run'], { node: name });
   const given = kubelets.map(({ args }) => flagsOf(args).get('node-ip')?.join(',') ?? 'absent');
   return given.includes(address) ? [] : complainOf([`kubelet --node-ip is ${given.join(' and ')}, the node's own address is ${address}`], { node: name });
 }
 
-function judgeNodeObject({ name, address }: ExpectedNode, { snapshot }: IdentityInput): readonly Verdict[] {
+function judgeNodeObject(own: ExpectedNode, { snapshot }: IdentityInput): readonly Verdict[] {
+  const [name, address] = [own.name, ownAddressesOf(own).join(',')];
   return judgeSeen(snapshot.cluster, { node: name, what: 'InternalIP' }, ({ nodes }) => {
     const node = nodes[name];
     const found = node?.internalIPs.join(',') ?? '';

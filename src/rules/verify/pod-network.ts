@@ -3,7 +3,8 @@ import { defineRule } from '../rule.ts';
 import { judgePodView } from './evidence/pod-answers.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
-const words = ({ question }: PodAnswer): string => `reaching a pod on ${question.ask === 'peer' ? question.node : 'another node'}`;
+const words = ({ question }: PodAnswer): string =>
+  question.ask === 'peer' ? `reaching a pod on ${question.node}${question.overIPv6 === true ? ' over IPv6' : ''}` : 'reaching a pod on another node';
 
 /** Pods reach pods on other nodes. */
 export const podNetwork: VerifyRule = defineRule({

@@ -5,6 +5,7 @@ import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import type { ExpectedCluster } from './expected-cluster.ts';
 import { addressesIn, hostNamesIn } from '../evidence/tokens.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { ipv6AddressesIn } from '../../model/ipv6.ts';
 
 /** ConfigMaps that configure every node. */
 const SHARED = ['kube-system/kubeadm-config', 'kube-system/kubelet-config', 'kube-system/kube-proxy', 'kube-public/cluster-info'];
@@ -37,10 +38,10 @@ function valuesOf(key: string, text: string): readonly Leaf[] {
 }
 
 function leaksIn({ path, value }: Leaf, { nodes, name: clusterName }: ExpectedCluster): readonly string[] {
-  const addresses = addressesIn(value);
+  const addresses = new Set([...addressesIn(value), ...ipv6AddressesIn(value)]);
   const words = hostNamesIn(value);
-  return nodes.flatMap(({ name, address }) => [
-    ...(addresses.has(address) ? [`${path} contains ${address}, the address of ${name}`] : []),
+  return nodes.flatMap(({ name, address, ipv6Address = '' }) => [
+    ...[address, ipv6Address].filter((own) => addresses.has(own)).map((own) => `${path} contains ${own}, the address of ${name}`),
     ...(words.has(name) && name !== clusterName && !isOrdinaryValue(name) ? [`${path} contains ${name}, a node's name`] : []),
   ]);
 }

@@ -6,6 +6,7 @@ import type { Check } from './check.ts';
 import { placedNodes } from './check.ts';
 import type { PlacedArgs, PlacedFields } from './placed-settings.ts';
 import { placedArgs, placedFields } from './placed-settings.ts';
+import { canonicalIPv6, ipv6AddressesIn } from '../../model/ipv6.ts';
 
 /** A setting at any place in the file. */
 interface PlacedSetting {
@@ -16,7 +17,7 @@ interface PlacedSetting {
 
 /** A node's address may be only in the settings of that node. It may not be in shared settings or in those of another node. */
 export const checkNodeAddresses: Check = (file) => {
-  const addresses = placedNodes(file).flatMap(({ node }) => node.address ?? []);
+  const addresses = placedNodes(file).flatMap(({ node }) => [node.address ?? [], node.ipv6Address ?? []].flat().map(canonicalIPv6));
   return [...placedArgs(file).flatMap(argsIn), ...placedFields(file).flatMap(fieldsIn)].flatMap((setting) => addressIn(setting, addresses));
 };
 
@@ -32,8 +33,9 @@ function fieldsIn({ kind, fields, under, place }: PlacedFields): readonly Placed
 
 /** Settings in the wrong scope already have a finding. So for the cluster scope, the callers pass only the cluster's own settings. */
 function addressIn({ value, path, place }: PlacedSetting, addresses: readonly string[]): readonly SpecFinding[] {
-  const words: readonly string[] = JSON.stringify(value)?.match(/\d+(\.\d+){3}/g) ?? [];
-  const found = words.find((word) => addresses.includes(word) && (place.scope === 'cluster' || word !== place.address));
+  const text = JSON.stringify(value) ?? '';
+  const words = [...(text.match(/\d+(\.\d+){3}/g) ?? []), ...ipv6AddressesIn(text)];
+  const found = words.find((word) => addresses.includes(word) && (place.scope === 'cluster' || ![place.address, canonicalIPv6(place.ipv6Address ?? '')].includes(word)));
   if (found === undefined) return [];
   if (place.scope === 'cluster') return [{ code: 'node-address-in-cluster-scope', path, message: `${path.at(-1)} contains ${found}, the address of one node` }];
   return [{ code: 'address-of-other-node', path, message: `${path.at(-1)} contains ${found}, the address of another node` }];

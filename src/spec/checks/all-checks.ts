@@ -17,6 +17,7 @@ import { checkNodeNetworks } from './machines.ts';
 import { checkKubeProxy } from './kube-proxy.ts';
 import { checkFileKeys } from './control-plane-files.ts';
 import { checkEndpoint } from './endpoint.ts';
+import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -30,6 +31,8 @@ export const allChecks: readonly Check[] = [
   checkRanges,
   checkOverlaps,
   checkPodRange,
+  checkIPv6Ranges,
+  checkIPv6Addresses,
   checkMaxPods,
   checkDns,
   checkFlags,

@@ -7,7 +7,7 @@ import type { ExtraArgs } from '../schema.ts';
 import { placedNodes } from './check.ts';
 
 /** The place of settings: for all nodes, or under the node with this address. */
-type Place = { readonly scope: 'cluster' } | { readonly scope: 'node'; readonly address: string | undefined };
+type Place = { readonly scope: 'cluster' } | { readonly scope: 'node'; readonly address: string | undefined; readonly ipv6Address?: string | undefined };
 
 /** The flags of one component at one place in the file. */
 export interface PlacedArgs {
@@ -32,7 +32,7 @@ export function placedArgs(file: PartlyClusterFile): readonly PlacedArgs[] {
     { component, args: controlPlane?.[component]?.extraArgs ?? {}, under: ['spec', 'controlPlane', component, 'extraArgs'], place: { scope: 'cluster' } },
     ...placedNodes(file).map(({ index, node }): PlacedArgs => {
       const under = ['spec', 'nodes', index, component, 'extraArgs'];
-      return { component, args: node[component]?.extraArgs ?? {}, under, place: { scope: 'node', address: node.address } };
+      return { component, args: node[component]?.extraArgs ?? {}, under, place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address } };
     }),
   ]);
 }
@@ -46,7 +46,7 @@ export function placedFields(file: PartlyClusterFile): readonly PlacedFields[] {
     { kind: 'KubeProxyConfiguration', fields: kubeProxy?.config ?? {}, under: ['spec', 'kubeProxy', 'config'], place: cluster },
     ...placedNodes(file).map(({ index, node }): PlacedFields => {
       const under = ['spec', 'nodes', index, 'kubelet', 'config'];
-      return { kind: 'KubeletConfiguration', fields: node.kubelet?.config ?? {}, under, place: { scope: 'node', address: node.address } };
+      return { kind: 'KubeletConfiguration', fields: node.kubelet?.config ?? {}, under, place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address } };
     }),
   ];
 }

@@ -4,6 +4,7 @@ import type { Role } from '../../model/cluster.ts';
 export interface NewNode {
   readonly name: string;
   readonly address: string;
+  readonly ipv6Address?: string;
   /** Absent if the pool defines it. */
   readonly role?: Role;
   readonly pool?: string;
@@ -17,6 +18,6 @@ export type NodeEdit =
   | { readonly edit: 'add'; readonly node: NewNode; readonly mayReplace?: true }
   | { readonly edit: 'remove'; readonly name: string }
   /** Changes the value of a field that the node already has. `isOtherMachine`: the new address is that of another machine. */
-  | { readonly edit: 'set'; readonly name: string; readonly field: 'name' | 'address' | 'ssh.host'; readonly value: string; readonly isOtherMachine?: true };
+  | { readonly edit: 'set'; readonly name: string; readonly field: 'name' | 'address' | 'ipv6Address' | 'ssh.host'; readonly value: string; readonly isOtherMachine?: true };
 
 export type NodeEditResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string };

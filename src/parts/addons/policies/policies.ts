@@ -25,5 +25,5 @@ export const policies: Addon = {
   leftovers: { chains: ['KUBE-ROUTER-FORWARD', 'KUBE-ROUTER-INPUT', 'KUBE-ROUTER-OUTPUT'] },
   documents: ({ wide, release }) => policyObjects(wide, release),
   // Without the controller, its rules would remain on the nodes.
-  cleanup: { title: 'pods that remove the rules of network policies', documents: ({ release }) => policyRemovalObjects(release) },
+  cleanup: { title: 'pods that remove the rules of network policies', documents: ({ release, wide }) => policyRemovalObjects(release, wide) },
 };

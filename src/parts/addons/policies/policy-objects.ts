@@ -2,7 +2,7 @@ import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
 import { sharedDocument, text } from '../../../model/scope.ts';
 import type { SharedDocument } from '../../../model/scope.ts';
-import { AWAIT_FILE, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
+import { AWAIT_FILE, DUAL_STACK_PROGRAMS, DUAL_STACK_REMOVAL, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const NAMESPACE = 'kube-system';
 const NAME = 'kube-router-netpol';
@@ -24,14 +24,15 @@ export function policyObjects(wide: ClusterWide, release: Release): readonly Sha
       roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: NAME },
       subjects: [{ kind: 'ServiceAccount', ...METADATA }],
     }),
-    sharedDocument({ apiVersion: 'v1', kind: 'ConfigMap', metadata: METADATA, data: POLICY_PROGRAMS }),
+    sharedDocument({ apiVersion: 'v1', kind: 'ConfigMap', metadata: METADATA, data: wide.network.ipv6 === undefined ? POLICY_PROGRAMS : DUAL_STACK_PROGRAMS }),
     daemonSet(controller(wide, release)),
   ];
 }
 
 /** The DaemonSet with pods that remove the controller's rules from their nodes. They are ready when that is done. */
-export function policyRemovalObjects({ images }: Release): readonly SharedDocument[] {
-  const remover = sharedDocument({ ...container(images), command: ['sh', '-c', POLICY_REMOVAL], readinessProbe: whenThere('/run/policies/removed') });
+export function policyRemovalObjects({ images }: Release, { network }: ClusterWide): readonly SharedDocument[] {
+  const removal = network.ipv6 === undefined ? POLICY_REMOVAL : DUAL_STACK_REMOVAL;
+  const remover = sharedDocument({ ...container(images), command: ['sh', '-c', removal], readinessProbe: whenThere('/run/policies/removed') });
   return [daemonSet(remover)];
 }
 
@@ -79,6 +80,7 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
       '--run-service-proxy=false',
       '--run-loadbalancer=false',
       text`--service-cluster-ip-range=${network.serviceCIDR}`,
+      ...(network.ipv6 === undefined ? [] : [text`--service-cluster-ip-range=${network.ipv6.serviceCIDR}`, text`--enable-ipv6=true`]),
       // The health port would listen on all addresses of the node. Upstream's program serves its profiles there too.
       '--health-port=0',
     ],

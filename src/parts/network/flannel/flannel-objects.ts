@@ -20,6 +20,7 @@ const CNI_CONFIG = sharedDocument({
 export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release, defaults: Features): readonly SharedDocument[] {
   const metadata = { name: 'flannel', namespace: NAMESPACE } as const;
   const rbac = 'rbac.authorization.k8s.io';
+  const ipv6 = network.ipv6 && ({ EnableIPv6: true, IPv6Network: network.ipv6.podCIDR } as const);
   return [
     sharedDocument({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE, labels: { 'pod-security.kubernetes.io/enforce': 'privileged' } } }),
     sharedDocument({ apiVersion: 'v1', kind: 'ServiceAccount', metadata }),
@@ -46,10 +47,10 @@ export function flannelObjects({ network, endpoint }: ClusterWide, { images }: R
       metadata: { name: 'kube-flannel-cfg', namespace: NAMESPACE },
       data: {
         'cni-conf.json': sharedJson(CNI_CONFIG),
-        'net-conf.json': sharedJson(sharedDocument({ Network: network.podCIDR, EnableNFTables: false, Backend: { Type: 'vxlan' } })),
+        'net-conf.json': sharedJson(sharedDocument({ Network: network.podCIDR, ...ipv6, EnableNFTables: false, Backend: { Type: 'vxlan' } })),
       },
     }),
-    daemonSet(images, endpoint, defaults),
+    daemonSet(images, { network, endpoint }, defaults),
   ];
 }
 
@@ -119,7 +120,12 @@ function installer(images: Release['images']) {
 /** By default, flanneld starts iptables for each of its rules every 5 s, to see whether the rule is still there. kube-proxy checks its own every 30 s. */
 const RARER_CHECKS = '--iptables-resync=30';
 
-function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'], defaults: Features): SharedDocument {
+const FLANNELD = ['/opt/bin/flanneld'] as const;
+/** flanneld would announce any IPv6 address of the interface, such as a temporary one. The kubelet gives both addresses of the node only as one list. */
+const WITH_OWN_IPV6 = ['sh', '-c', 'exec /opt/bin/flanneld --public-ipv6="${HOST_IPS#*,}" "$@"', 'flanneld'] as const;
+const HOST_IPS = { name: 'HOST_IPS', valueFrom: { fieldRef: { fieldPath: 'status.hostIPs' } } } as const;
+
+function daemonSet(images: Release['images'], { network: { ipv6 }, endpoint }: Pick<ClusterWide, 'network' | 'endpoint'>, defaults: Features): SharedDocument {
   const isQuick = defaults.has('quick-flannel-start');
   const labels = { app: 'flannel' } as const;
   const hostPath = <const N extends string, const P extends string>(name: N, path: P) => ({ name, hostPath: { path } }) as const;
@@ -142,12 +148,12 @@ function daemonSet(images: Release['images'], endpoint: ClusterWide['endpoint'],
               name: 'kube-flannel',
               image: images.flannel,
               imagePullPolicy: 'IfNotPresent',
-              command: ['/opt/bin/flanneld'],
+              command: ipv6 === undefined ? FLANNELD : WITH_OWN_IPV6,
               // The node's own address, not that of its default route. Machines with several networks would announce the wrong one.
               args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)', ...(isQuick ? ([RARER_CHECKS] as const) : [])],
               resources: { requests: { cpu: '100m', memory: '50Mi' } },
               securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
-              env: environment(endpoint),
+              env: [...environment(endpoint), ...(ipv6 === undefined ? [] : [HOST_IPS])],
               volumeMounts: [
                 { name: 'run', mountPath: '/run/flannel' },
                 { name: 'flannel-cfg', mountPath: '/etc/kube-flannel/' },

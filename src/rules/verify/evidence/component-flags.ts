@@ -1,6 +1,8 @@
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { addressesIn } from '../../evidence/tokens.ts';
 import type { ExpectedNode } from '../expected-cluster.ts';
+import { ipv6AddressesIn } from '../../../model/ipv6.ts';
+import { ownAddressesOf } from '../expected-cluster.ts';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
@@ -57,7 +59,8 @@ function among(component: string, flags: Flags, flag: string, expected: string):
 function ofOthers(component: string, flags: Flags, others: readonly ExpectedNode[]): readonly string[] {
   return [...flags].flatMap(([flag, values]) => {
     if (FLAGS_OF_ALL_MEMBERS.has(flag)) return [];
-    const addresses = addressesIn(values.join(' '));
-    return others.filter(({ address }) => addresses.has(address)).map(({ name, address }) => `${component} --${flag} contains ${address}, the address of ${name}`);
+    const addresses = new Set([...addressesIn(values.join(' ')), ...ipv6AddressesIn(values.join(' '))]);
+    if (addresses.size === 0) return [];
+    return others.flatMap((other) => ownAddressesOf(other).flatMap((own) => (addresses.has(own) ? [`${component} --${flag} contains ${own}, the address of ${other.name}`] : [])));
   });
 }

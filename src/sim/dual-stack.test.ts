@@ -1,0 +1,42 @@
+import { beforeAll, expect, it } from 'vitest';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { manifestPath } from '../facts/kubernetes-paths.ts';
+import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { judgeWorld } from './judge-world.ts';
+import { SimWorld } from './sim-world.ts';
+
+const single = plainEntry.nodes.filter(({ name }) => ['cp-1', 'w-1'].includes(name));
+const entry: ClusterEntry = { ...plainEntry, nodes: single.map((node) => ({ ...node, ipv6Address: `2001:db8::${node.address.split('.').at(-1)}` })) };
+const cluster = clusterOf(entry);
+const world = new SimWorld(cluster, new VirtualClock());
+let texts: readonly string[];
+
+beforeAll(async () => {
+  const { planned, outcome } = await applyOn(world, loadedOf(cluster));
+  expect(outcome?.failed).toEqual([]);
+  texts = Object.values(planned.plan.texts);
+}, 60_000);
+
+it('gives the cluster both families, and a second run nothing to do', async () => {
+  expect(world.cluster?.nodes['w-1']?.internalIPs).toEqual(['10.0.0.21', '2001:db8::21']);
+  expect(world.machine('cp-1').text(manifestPath('kube-controller-manager'))).toContain('--cluster-cidr=10.244.0.0/16,fd00:10:244::/56');
+  expect(world.machine('w-1').facts.sysctls['net.ipv6.conf.all.forwarding']).toBe('1');
+  expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
+  expect(await judgeWorld(world, cluster)).toEqual([]);
+});
+
+it('writes the IPv6 address of a node only into its own configuration', () => {
+  const holders = texts.filter((text) => text.includes('2001:db8::21'));
+  expect(holders).toHaveLength(1);
+  expect(holders[0]).toContain('name: w-1');
+  const shared = Object.entries(world.cluster?.configMaps ?? {}).filter(([name]) => !name.endsWith('/kubewright-addresses'));
+  expect(JSON.stringify(shared)).not.toContain('2001:db8:');
+});
+
+it('rejects a file that gives up the second family', async () => {
+  await expect(planOn(world, loadedOf(clusterOf({ ...entry, nodes: single })))).rejects.toMatchObject({
+    details: expect.arrayContaining([expect.stringContaining('ranges of a running cluster cannot change')]),
+  });
+});

@@ -1,0 +1,25 @@
+import { z } from 'zod';
+import { canonicalIPv6, isIPv6Address, isIPv6Range } from '../model/ipv6.ts';
+import type { ProblemCode } from './problem-codes.ts';
+
+const range = z
+  .string()
+  .refine(isIPv6Range, { error: 'ipv6-range-invalid' satisfies ProblemCode })
+  .overwrite(canonicalIPv6);
+
+/** `spec.network.ipv6`. */
+export const ipv6Schema = z
+  .strictObject({
+    podCIDR: range.default('fd00:10:244::/56').describe('IPv6 range of the pods. Each node gets a /64 of it. It cannot change later'),
+    serviceCIDR: range.default('fd00:10:96::/112').describe('IPv6 range of the services. It cannot change later'),
+  })
+  .optional()
+  .describe('makes a new cluster dual-stack: pods and services also get IPv6 addresses. Every node then needs an ipv6Address. It cannot be added or removed later');
+
+/** `spec.nodes[].ipv6Address`. */
+export const ipv6AddressSchema = z
+  .string()
+  .refine(isIPv6Address, { error: 'ipv6-address-invalid' satisfies ProblemCode })
+  .overwrite(canonicalIPv6)
+  .optional()
+  .describe('with spec.network.ipv6: IPv6 address that other nodes use, on the same interface as address. If you change it, the node leaves the cluster and joins again');
