@@ -14,6 +14,7 @@ import type * as CheckConsents from './consents/check-consents.ts';
 import type * as ClusterFile from './files/cluster-file.ts';
 import type * as ReviewedPlan from './files/reviewed-plan.ts';
 import type * as ClusterFileSchema from './files/cluster-file-schema.ts';
+import type * as ExplainKey from './files/explain-key.ts';
 import type * as InitClusterFile from './files/init-cluster-file.ts';
 import type * as ImportInventory from './import/import-inventory.ts';
 import type * as Kubeconfig from './kubeconfigs/kubeconfig.ts';
@@ -48,6 +49,7 @@ export interface Verbs {
   readonly init: () => Promise<Pick<typeof InitClusterFile, 'newClusterFile' | 'writeClusterFile'> & Pick<typeof AvailableReleases, 'newestRelease'>>;
   readonly import: () => Promise<Pick<typeof ImportInventory, 'importInventory' | 'writeImportedFile'>>;
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
+  readonly explain: () => Promise<Pick<typeof ExplainKey, 'explainKey'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;
   readonly plan: () => Promise<Pick<typeof PlanCluster, 'planCluster'>>;
   readonly reviewedPlan: () => Promise<Pick<typeof ReviewedPlan, 'readReviewedPlan'>>;

@@ -10,6 +10,7 @@ import { completionCommand } from './completion/completion-command.ts';
 import type { CliContext } from './context.ts';
 import { describeCommand } from './help/describe.ts';
 import { etcdCommands } from './etcd/etcd-command.ts';
+import { explainCommand } from './deploy/explain-command.ts';
 import { importCommand } from './deploy/import-command.ts';
 import { initCommand } from './deploy/init-command.ts';
 import { kubeconfigCommand } from './inspect/kubeconfig-command.ts';
@@ -40,6 +41,7 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
     routes: {
       init: initCommand,
       import: importCommand,
+      explain: explainCommand,
       plan: planCommand,
       apply: applyCommand,
       node: nodeCommands,

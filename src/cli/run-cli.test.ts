@@ -57,6 +57,7 @@ describe('help', () => {
       COMMANDS
         init        write a first cluster file with comments
         import      write a cluster file from a Kubespray inventory
+        explain     describe a key of the cluster file, and show its value
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
         node        add, remove, replace and move nodes

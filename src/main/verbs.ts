@@ -7,6 +7,7 @@ export const verbs: Verbs = {
   init: async () => ({ ...(await import('../app/files/init-cluster-file.ts')), ...(await import('../app/releases/available-releases.ts')) }),
   import: () => import('../app/import/import-inventory.ts'),
   schema: () => import('../app/files/cluster-file-schema.ts'),
+  explain: () => import('../app/files/explain-key.ts'),
   openFleet: () => import('../app/look/open-fleet.ts'),
   plan: () => import('../app/deploy/plan-cluster.ts'),
   reviewedPlan: () => import('../app/files/reviewed-plan.ts'),

@@ -34,6 +34,7 @@ const noVerbs: Verbs = {
   init: unexpected('init'),
   import: unexpected('import'),
   schema: unexpected('schema'),
+  explain: unexpected('explain'),
   openFleet: unexpected('openFleet'),
   plan: unexpected('plan'),
   reviewedPlan: unexpected('reviewedPlan'),

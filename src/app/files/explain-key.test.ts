@@ -1,0 +1,68 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { keySchema } from '../../contract/key.ts';
+import { explainKey } from './explain-key.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'explain-'));
+const file = join(folder, 'cluster.yaml');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+writeFileSync(
+  file,
+  `apiVersion: kubewright.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  kubernetes: { version: 1.36.3 }
+  monitoring: { exposeMetrics: true }
+  kubelet: { config: { maxPods: 200, evictionHard: { memory.available: 1Gi } } }
+  controlPlane: { apiServer: { extraArgs: { profiling: true } } }
+  pools:
+    big: { role: worker, labels: { example.com/disk: fast }, taints: ['a=b:NoSchedule'], ssh: { user: ops } }
+  nodes:
+    - { name: cp-1, address: 10.0.0.11, role: control-plane }
+    - { name: w-1, address: 10.0.0.21, pool: big, taints: ['c:NoExecute'], kubelet: { config: { maxPods: 50 } } }
+`,
+);
+
+const explain = (key: string, node?: string) => explainKey({ key, node, file, signal: new AbortController().signal });
+
+it.each([
+  ['network.podCIDR', undefined, ['10.244.0.0/16 default kubewright']],
+  ['spec.kubelet.config.maxPods', undefined, ['200 cluster FILE:7']],
+  ['kubelet.config.maxPods', 'w-1', ['50 node FILE:13 over 200']],
+  ['nodes[].kubelet.config.maxPods', 'cp-1', ['200 cluster FILE:7']],
+  ['kubelet.config.evictionHard.memory.available', 'w-1', ['1Gi cluster FILE:7']],
+  ['kubelet.config.seccompDefault', 'w-1', ['true default kubewright, in new clusters']],
+  ['ssh.user', 'w-1', ['ops pool FILE:10 over root']],
+  ['labels.example.com/disk', 'w-1', ['fast pool FILE:10']],
+  ['taints', 'w-1', ['c:NoExecute node FILE:13', 'a=b:NoSchedule pool FILE:10']],
+  ['apiServer.extraArgs.profiling', undefined, ['true cluster FILE:8 over false']],
+  ['apiServer.extraArgs.advertise-address', 'cp-1', ['10.0.0.11 default kubeadm']],
+  ['scheduler.extraArgs.bind-address', 'cp-1', ['0.0.0.0 derived spec.monitoring.exposeMetrics over 127.0.0.1']],
+  ['scheduler.extraArgs.bind-address', 'w-1', []],
+])('finds the value of %s for %s', async (key, node, expected) => {
+  const { values } = keySchema.parse(await explain(key, node));
+  const lines = values.map(({ value, from, where, overrides }) => [`${String(value)} ${from} ${where}`, ...overrides.map((other) => String(other.value))].join(' over '));
+  expect(lines.map((line) => line.replace(file, 'FILE'))).toEqual(expected);
+});
+
+it('describes a key, and names the nodes with another value', async () => {
+  expect(await explain('kubeProxy.mode')).toMatchObject({
+    key: 'spec.kubeProxy.mode',
+    type: 'iptables | nftables | ipvs | none',
+    description: expect.stringContaining('services'),
+  });
+  expect((await explain('spec')).keys.map(({ name }) => name)).toContain('network');
+  expect((await explain('kubelet.config.maxPods')).notes).toEqual([expect.stringMatching(/^w-1: .*--node/)]);
+  expect((await explain('kubeProxy.config.clusterCIDR')).notes[0]).toContain('kubewright sets it itself');
+});
+
+it.each([
+  ['network.podCidr', undefined, 'did you mean spec.network.podCIDR?'],
+  ['exposeMetrics', undefined, 'did you mean spec.monitoring.exposeMetrics?'],
+  ['constructor', undefined, 'to list the keys, run kubewright explain spec'],
+  ['ssh.user', 'w-9', 'its nodes: cp-1, w-1'],
+])('rejects %s for %s', (key, node, hint) => expect(explain(key, node)).rejects.toMatchObject({ code: 'usage', hint }));

@@ -1,0 +1,96 @@
+import { keyJson } from '../../contract/key.ts';
+import type { KeyJson } from '../../contract/key.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
+import type { Classification } from '../../model/flag-table.ts';
+import { classifyField, classifyFlag } from '../../model/flag-table.ts';
+import type { FoundKey, KeySchema } from '../../spec/explain/find-key.ts';
+import { findKey, keysBelow, shownKey } from '../../spec/explain/find-key.ts';
+import { isKeyOfNodes, layersOf, placesOf, valuesOf } from '../../spec/explain/key-values.ts';
+import type { ReadFile } from '../../spec/explain/key-values.ts';
+import { readDocument } from '../../spec/read-document.ts';
+import { clusterFileSchema } from '../../spec/schema.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import type { LoadedCluster } from './cluster-file.ts';
+import { readClusterFile } from './cluster-file.ts';
+import { defaultLayers } from './default-layers.ts';
+
+export interface ExplainRequest {
+  readonly key: string;
+  readonly node?: string | undefined;
+  readonly file?: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+type Values = Pick<KeyJson, 'values' | 'notes'>;
+
+/** Describes a key of the cluster file, with its effective value. Opens no connection. Throws `usage` for an unknown key or node. */
+export async function explainKey(request: ExplainRequest): Promise<KeyJson> {
+  const key = findKey(request.key);
+  const { schema, entry } = key;
+  const { values, notes } = await valuesFor(key, request);
+  return keyJson({
+    key: entry === '' ? shownKey(key.path) : `${shownKey(key.path)}.${entry}`,
+    type: entry === '' ? typeOf(schema) : 'entry of a map',
+    description: schema.description ?? '',
+    keys: Object.entries(keysBelow(schema)).map(([name, { description = '' }]) => ({ name, description })),
+    ...(request.node !== undefined && { node: request.node }),
+    values,
+    notes: [...scopeNotes(key), ...notes],
+  });
+}
+
+/** People ask about a key before they have a file, and when their file is wrong. So only a file that they have named must be valid. */
+async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest): Promise<Values> {
+  try {
+    return valuesIn(await readClusterFile(file, signal), key, node);
+  } catch (cause) {
+    if (file !== undefined || node !== undefined || !(cause instanceof AppError) || !['cluster-file-missing', 'cluster-file-invalid'].includes(cause.code)) throw cause;
+    const tree = key.schema.properties === undefined ? key.schema.default : undefined;
+    return { values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }]), notes: [`${cause.message}, so only the default is known`] };
+  }
+}
+
+function valuesIn({ text, path, cluster }: LoadedCluster, key: FoundKey, name: string | undefined): Values {
+  const document = readDocument(text, path);
+  if (document.located === undefined) throw new AppError('internal', `${path} passed the checks, but cannot be read`);
+  const read: ReadFile = { file: clusterFileSchema.parse(document.raw), located: document.located };
+  const names = read.file.spec.nodes.map((node) => node.name);
+  const node = cluster.nodes.find((each) => each.name === name);
+  if (name !== undefined && node === undefined) throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
+  const { shared, own } = placesOf(key);
+  if (node?.role === 'worker' && shared?.[1] === 'controlPlane') return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
+  // The whole list of nodes, or the whole file, is no value that helps anybody.
+  if (key.path.length < 2 || shownKey(key.path) === 'spec.nodes') return { values: [], notes: [] };
+  const layers = layersOf(key, read, name === undefined ? undefined : names.indexOf(name));
+  const values = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
+  if (name !== undefined || own === undefined) return { values, notes: values.length === 0 ? [NOT_SET] : [] };
+  const hasOwn = (index: number): boolean => valuesOf(key, layersOf(key, read, index)).some(({ from }) => from === 'node' || from === 'pool');
+  const others = names.filter((_, index) => hasOwn(index));
+  if (others.length > 0) return { values, notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`] };
+  return { values, notes: values.length === 0 ? [isKeyOfNodes(key) ? 'no node sets it' : NOT_SET] : [] };
+}
+
+const NOT_SET = 'the file does not set it, so the default applies';
+
+function typeOf({ type = 'any value', enum: choices, const: only, anyOf, items }: KeySchema): string {
+  if (choices !== undefined || only !== undefined) return (choices ?? [only]).map(String).join(' | ');
+  if (anyOf !== undefined) return anyOf.map(typeOf).join(' | ');
+  if (items !== undefined) return `list of ${typeOf(items)}`;
+  return { object: 'map', string: 'text', boolean: 'true | false' }[type] ?? type;
+}
+
+/** What the flag table says about one flag or field. */
+function scopeNotes({ path, entry }: FoundKey): readonly string[] {
+  const rule = entry === '' ? undefined : ruleOf(String(path.at(-2)), String(path.at(-1)), entry);
+  if (rule === undefined || rule.scope === 'cluster') return [];
+  const scope = rule.scope === 'managed' ? 'kubewright sets it itself' : 'it belongs to one node';
+  return [`${scope}: ${rule.reason}`, ...(rule.instead === undefined ? [] : [`if the file rejects your value, ${rule.instead}`])];
+}
+
+function ruleOf(owner: string, map: string, entry: string): Classification | undefined {
+  const component = controlPlaneComponents.find((each) => each === owner);
+  if (component !== undefined && map === 'extraArgs') return classifyFlag(CONTROL_PLANE_PROGRAMS[component], entry);
+  if (map !== 'config') return undefined;
+  return owner === 'kubelet' ? classifyField('KubeletConfiguration', entry) : owner === 'kubeProxy' ? classifyField('KubeProxyConfiguration', entry) : undefined;
+}

@@ -1,0 +1,84 @@
+import { AppError } from '../../errors/app-error.ts';
+import { clusterFileJsonSchema } from '../cluster-file-json-schema.ts';
+import type { DocumentPath } from '../document-path.ts';
+import { formatPath } from '../document-path.ts';
+import { clusterFileSchema } from '../schema.ts';
+import { ANY_ITEM, placesOfKey } from '../schema-walk.ts';
+import { suggest } from '../suggest.ts';
+
+/** The parts of JSON Schema that describe a key. */
+export interface KeySchema {
+  readonly description?: string;
+  readonly type?: string;
+  readonly default?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+  readonly anyOf?: readonly KeySchema[];
+  readonly properties?: Readonly<Record<string, KeySchema>>;
+  readonly items?: KeySchema;
+  readonly additionalProperties?: KeySchema | boolean;
+}
+
+export interface FoundKey {
+  /** `ANY_ITEM` stands for the items of a list. */
+  readonly path: DocumentPath;
+  readonly schema: KeySchema;
+  /** A name below a map of flags, fields or labels, with its dots. Empty for the key itself. */
+  readonly entry: string;
+}
+
+/** Users may leave these out at the start of a key. */
+const ROOTS: readonly (readonly string[])[] = [[], ['spec'], ['spec', 'controlPlane'], ['spec', 'nodes']];
+const PART = /\["([^"]+)"\]|\[\d*\]|([^.[\]]+)/g;
+
+export const shownKey = (path: DocumentPath): string => formatPath(path).replaceAll(`[${ANY_ITEM}]`, '[]');
+
+/** Keys that are directly below a key, or below the items of its list or map. */
+export function keysBelow(schema: KeySchema): Readonly<Record<string, KeySchema>> {
+  return schema.properties ?? schema.items?.properties ?? valuesOf(schema)?.properties ?? {};
+}
+
+const valuesOf = ({ additionalProperties }: KeySchema): KeySchema | undefined => (typeof additionalProperties === 'object' ? additionalProperties : undefined);
+
+/** Finds `spec.network.podCIDR`, `network.podCIDR`, `nodes[].labels` or `registries["docker.io"].mirrors`. Throws `usage`. */
+export function findKey(written: string): FoundKey {
+  const parts = [...written.matchAll(PART)].flatMap(([, quoted, plain]) => quoted ?? plain ?? []);
+  const top: FoundKey = { path: [], schema: clusterFileJsonSchema([]), entry: '' };
+  const tries = ROOTS.map((root) => walk(top, [...root, ...parts]));
+  const whole = tries.find(({ rest }) => rest.length === 0);
+  if (whole !== undefined) return whole.found;
+  throw unknownKey(
+    written,
+    parts,
+    tries.toSorted((a, b) => a.rest.length - b.rest.length),
+  );
+}
+
+interface Walked {
+  readonly found: FoundKey;
+  /** Starts with the part that the schema does not have. */
+  readonly rest: readonly string[];
+}
+
+function walk(found: FoundKey, parts: readonly string[]): Walked {
+  const { path, schema } = found;
+  const [part, ...rest] = parts;
+  if (part === undefined) return { found, rest: [] };
+  if (schema.items?.properties !== undefined) return walk({ ...found, path: [...path, ANY_ITEM], schema: schema.items }, parts);
+  const values = valuesOf(schema);
+  if (values !== undefined && values.properties === undefined) return { found: { ...found, entry: parts.join('.') }, rest: [] };
+  const child = values ?? (Object.hasOwn(schema.properties ?? {}, part) ? schema.properties?.[part] : undefined);
+  return child === undefined ? { found, rest: parts } : walk({ ...found, path: [...path, part], schema: child }, rest);
+}
+
+/** `tries`: the one that came furthest is first. */
+function unknownKey(written: string, parts: readonly string[], tries: readonly Walked[]): AppError {
+  const misspelled = tries.flatMap(({ found, rest: [wrong = '', ...rest] }) => {
+    const meant = suggest(wrong, Object.keys(keysBelow(found.schema)));
+    return meant === undefined ? [] : [[...found.path, meant, ...rest]];
+  });
+  const elsewhere = placesOfKey(clusterFileSchema, parts.at(-1) ?? '');
+  const meant = (elsewhere.length > 0 ? elsewhere : misspelled.slice(0, 1)).map(shownKey);
+  const hint = meant.length === 0 ? 'to list the keys, run kubewright explain spec' : `did you mean ${meant.join(' or ')}?`;
+  return new AppError('usage', `the cluster file has no key ${written}`, { hint });
+}
