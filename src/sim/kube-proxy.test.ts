@@ -9,6 +9,8 @@ import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { SimWorld } from './sim-world.ts';
+import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
+import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
 
 const DAEMON_SET = 'kube-system/DaemonSet/kube-proxy';
 const small: ClusterEntry = { ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => ['cp-1', 'w-1'].includes(name)) };
@@ -43,16 +45,57 @@ const configOf = ({ cluster }: SimWorld): unknown => parse(cluster?.configMaps['
 
 describe('a new cluster', () => {
   it('gets its mode without a drain', async () => {
-    const change = { kubeProxyMode: 'ipvs', kubeProxy: { ipvs: { strictARP: true } } };
+    const change = { kubeProxyMode: 'nftables', kubeProxy: { nftables: { masqueradeAll: true } } };
     const world = new SimWorld(fileWith(change), new VirtualClock());
     expect((await settle(world, change)).filter((id) => /drain|kube-proxy/.test(id))).toEqual([]);
-    expect(configOf(world)).toMatchObject({ mode: 'ipvs', ipvs: { strictARP: true } });
+    expect(configOf(world)).toMatchObject({ mode: 'nftables', nftables: { masqueradeAll: true } });
   });
 
   it('gets no kube-proxy with the mode none', async () => {
     const world = await created({ plugin: 'none', kubeProxyMode: 'none' });
     expect(world.cluster?.workloads).not.toHaveProperty([DAEMON_SET]);
     expect(parse(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '')).toMatchObject({ proxy: { disabled: true } });
+  });
+});
+
+describe('a running cluster', () => {
+  const turnOf = (node: string): readonly string[] =>
+    ['drain-for-kube-proxy', 'kube-proxy-pod', 'kube-proxy-rules', 'kube-proxy-done', 'return-after-kube-proxy'].map((step) => `${node}/${step}`);
+
+  it('goes to nftables and back, one drained node after another', async () => {
+    const world = running();
+    for (const change of [{ kubeProxyMode: 'nftables' }, {}]) {
+      expect(await settle(world, change)).toEqual(['cluster/kube-proxy-mode', ...turnOf('cp-1'), ...turnOf('w-1')]);
+      expect(configOf(world)).toMatchObject({ mode: change.kubeProxyMode ?? 'iptables' });
+    }
+  });
+
+  it('continues a change at the node where a run has stopped', async () => {
+    const world = running();
+    await settle(world, { kubeProxyMode: 'nftables' });
+    world.cluster!.put({ ...world.cluster!.nodes['w-1']!, annotations: { [SWITCH_DUE_ANNOTATION]: 'nftables' } });
+    expect(await settle(world, { kubeProxyMode: 'nftables' })).toEqual(turnOf('w-1'));
+  });
+
+  it('says what changes for NodePorts', () => {
+    expect(modeRisks('iptables', fileWith({ kubeProxyMode: 'nftables' }).wide)).toEqual([
+      expect.stringContaining('only on the address of each node'),
+      expect.stringContaining('127.0.0.1'),
+      expect.stringContaining('firewall'),
+    ]);
+  });
+
+  it('rejects ipvs with an image that lacks ipset', async () => {
+    await expect(planOn(running(), loadedOf(fileWith({ kubeProxyMode: 'ipvs' })))).rejects.toMatchObject({ details: expect.arrayContaining([expect.stringContaining('ipset')]) });
+  });
+
+  it('loses kube-proxy without a drain, and gets it back', async () => {
+    const world = await created({ plugin: 'none' });
+    const steps = await settle(world, { plugin: 'none', kubeProxyMode: 'none' });
+    expect(steps.filter((id) => id.startsWith('w-1/'))).toEqual(['w-1/kube-proxy-rules', 'w-1/kube-proxy-done']);
+    expect(world.cluster?.workloads).not.toHaveProperty([DAEMON_SET]);
+    expect(await settle(world, { plugin: 'none' })).toContain('cluster/kube-proxy');
+    expect(world.cluster?.workloads).toHaveProperty([DAEMON_SET]);
   });
 });
 

@@ -51,7 +51,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     command: [
       ...links.map((link) => command('ip', 'link', 'delete', link)),
       ...(chains.length === 0 ? [] : [`iptables-restore --noflush   # without ${chains.join(' ')}`]),
-      ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}   # if no rule is left in it`),
+      ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}${isOfKubeProxy(table) ? '' : '   # if no rule is left in it'}`),
     ].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
@@ -74,7 +74,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, 'kw_ip_sets_away'] : []),
       ...tables.filter(isOfCluster).map((table) => {
         const words = command(...table.split('/'));
-        return `if command -v nft > /dev/null && is_empty ${words}; then nft delete table ${words} 2>/dev/null || :; fi`;
+        return `if command -v nft > /dev/null${isOfKubeProxy(table) ? '' : ` && is_empty ${words}`}; then nft delete table ${words} 2>/dev/null || :; fi`;
       }),
     ].join('\n'),
     inputs: [],
@@ -87,6 +87,9 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
 
 /** This chain exists where network policies are enforced. Their rules use ipsets. */
 const POLICY_CHAIN = 'KUBE-ROUTER-FORWARD';
+
+/** In the mode nftables, kube-proxy shares its tables with nobody. */
+const isOfKubeProxy = (table: string): boolean => table.endsWith('/kube-proxy');
 
 /** Other software has made empty tables with other names. */
 const isOfCluster = (table: string): boolean => IS_TABLE.test(table);

@@ -74,6 +74,8 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.kubelet.config.',
   // settings/plan-kube-proxy.ts
   'spec.kubeProxy.config.',
+  // deploy/phases/switch-kube-proxy.ts
+  'spec.kubeProxy.mode',
   // addons/plan-addons.ts
   'spec.addons.',
   // Every planner reads `Planning.defaults`.

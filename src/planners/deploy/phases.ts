@@ -15,6 +15,7 @@ import { removeDead } from './phases/remove-dead.ts';
 import { remove } from './phases/remove.ts';
 import { serveApi } from './phases/serve-api.ts';
 import { settle } from './phases/settle.ts';
+import { switchKubeProxy } from './phases/switch-kube-proxy.ts';
 import { upgrade } from './phases/upgrade.ts';
 
 /** Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile. */
@@ -42,6 +43,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(serveApi)
     .next(installAddons)
     .next(changeSettings)
+    .next(switchKubeProxy)
     .next(announceMoves)
     .next(upgrade)
     .next(join)

@@ -1,0 +1,26 @@
+import { configuredModeKey } from '../../../facts/kube-proxy-state.ts';
+import { after, ofNodes, unrefused } from '../../board/step-handle.ts';
+import { modeRisks } from '../../settings/kube-proxy-risks.ts';
+import { planKubeProxyMode } from '../../settings/plan-kube-proxy-mode.ts';
+import { isSwitching } from '../../settings/plan-kube-proxy.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+const NO_IPSET = 'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. Use the published images, or the mode nftables';
+
+/** Comes after the add-ons, because the network plugin may take over the services. Nodes that join afterwards start with the new mode. */
+export function switchKubeProxy(
+  { planning, cluster, upgrade, notes }: Deployment,
+  { api, prepared, members, addons, kubeProxy, settings }: Reached<'api' | 'prepared' | 'members' | 'addons' | 'kubeProxy' | 'settings'>,
+): Reached<'settings'> {
+  const { board, wide, release } = planning;
+  const from = board.read(undefined, configuredModeKey);
+  const getsImage = from !== 'ipvs' || upgrade !== undefined;
+  if (wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published') notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
+  if (!isSwitching(planning)) return { settings };
+  if (from !== undefined) notes.risks.push(...modeRisks(from, wide));
+  const images = unrefused(ofNodes(prepared, members).map((preparation) => preparation.images));
+  const needs = [...api, ...after(kubeProxy, ...addons.all, ...images, ...settings.restarts)];
+  const { shared, last } = planKubeProxyMode(planning, { members, groups: cluster.rollout, needs });
+  return { settings: { ...settings, restarts: [...settings.restarts, ...last], shared: [...settings.shared, shared] } };
+}

@@ -1,0 +1,82 @@
+import type { Action } from '../../actions/action.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
+import type { RolloutGroup } from '../../model/rollout.ts';
+import type { Planned } from '../../plan/plan.ts';
+import { KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
+import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+import { Turns } from '../board/turns.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
+import { rollOut } from '../maintenance/roll-out.ts';
+import { kubeProxyChange } from './plan-kube-proxy.ts';
+
+/** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
+const OTHER_OBJECTS = ['configmap/kube-proxy', 'serviceaccount/kube-proxy', 'role/kube-proxy', 'rolebinding/kube-proxy', 'clusterrolebinding/kubeadm:node-proxier'];
+
+const presenceKey = clusterKey(`presence of ${KUBE_PROXY_WORKLOAD}`, ({ workloads }) => KUBE_PROXY_WORKLOAD in workloads, String);
+
+interface ModeChange {
+  /** Nodes of the cluster that stay. */
+  readonly members: readonly NodeContext[];
+  readonly groups: readonly RolloutGroup[];
+  readonly needs: readonly DraftNeed[];
+}
+
+export interface ModeSteps {
+  /** Afterwards, new pods of kube-proxy have the new mode. */
+  readonly shared: SomeStep;
+  readonly last: readonly StepHandle[];
+}
+
+/**
+ * Drafts the way to another mode of kube-proxy. All nodes get a mark, and then the configuration changes, which running pods ignore. Each node is drained and gets a new pod,
+ * because it has no rules for services for a moment. Without kube-proxy, the network plugin already serves the pods, so they stay.
+ */
+export function planKubeProxyMode(planning: Planning, { members, groups, needs }: ModeChange): ModeSteps {
+  const { board, wide } = planning;
+  const mode = kubeProxyModeOf(wide);
+  const turns = new Turns(board, { needs });
+  const change = sharedChange(planning);
+  const title = mode === 'none' ? 'remove kube-proxy' : `give new pods of kube-proxy the mode ${mode}`;
+  const shared = change && turns.require({ id: 'cluster/kube-proxy-mode', title, on: { anyOf: CONTROL_PLANES }, actions: [goal({ kind: 'kube-proxy-due', mode }), change] });
+  const due = new Set(board.read(undefined, switchDueKey));
+  if (due.size === 0) return { shared, last: turns.last() };
+  rollOut(planning, {
+    purpose: 'kube-proxy',
+    contexts: members,
+    groups,
+    turns,
+    isDue: ({ node }) => due.has(node.name),
+    drains: () => mode !== 'none',
+    work: (context, own) => switchNode(planning, context, own),
+  });
+  return { shared, last: turns.last() };
+}
+
+/** Other settings change with the mode, also in a run that continues an interrupted one. */
+function sharedChange(planning: Planning): Planned<Action> | undefined {
+  const { board, wide } = planning;
+  if (board.read(undefined, presenceKey) !== true) return undefined;
+  if (wide.kubeProxyMode === 'none') return goal({ kind: 'objects-absent', title: 'kube-proxy', workload: KUBE_PROXY_WORKLOAD, others: OTHER_OBJECTS });
+  const { change } = kubeProxyChange(planning);
+  return change && goal(change);
+}
+
+function switchNode({ board, wide, release }: Planning, context: NodeContext, turns: Turns): void {
+  const node = context.node.name;
+  const on = { anyOf: CONTROL_PLANES } as const;
+  // A user who owns kube-proxy may have deleted it in the middle of a change.
+  const mode = board.read(undefined, configuredModeKey) === undefined ? 'none' : kubeProxyModeOf(wide);
+  if (mode !== 'none') turns.addMeans({ id: `${node}/kube-proxy-pod`, title: `replace kube-proxy on ${node}`, on, actions: [means({ kind: 'kube-proxy-replaced', node })] });
+  turns.addMeans({
+    id: `${node}/kube-proxy-rules`,
+    title: mode === 'none' ? 'remove the rules of kube-proxy' : `change the rules for services to ${mode}`,
+    on: { hostId: hostIdOfNode(context) },
+    actions: [means({ kind: 'kube-proxy-rules', mode, image: release.images['kube-proxy'] })],
+  });
+  turns.require({ id: `${node}/kube-proxy-done`, title: `record the mode of kube-proxy on ${node}`, on, actions: [goal({ kind: 'kube-proxy-switched', node })] });
+}
