@@ -3,6 +3,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { CONTROL_PLANE_TAINT } from '../facts/schedulable.ts';
+import { DraftBoard } from '../planners/board/draft-board.ts';
+import { sansOfNodes } from '../planners/changes/sans-of-nodes.ts';
 import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
@@ -129,6 +131,13 @@ it('exposes metrics, and closes them again', async () => {
 
 it('keeps a control plane among the certificate names out of shared state', () => {
   expect(fileWith({ certSANs: ['cp-1', '10.0.0.11', 'k8s.example.com'] }).wide.certSANs).toEqual(['k8s.example.com']);
+});
+
+it('rejects a certificate name that a control plane leaves behind', async () => {
+  const nodes = small.nodes.map((node) => (node.name === 'cp-1' ? { ...node, name: 'cp-9' } : node));
+  const cluster = fileWith({ nodes, certSANs: ['cp-1'] });
+  const board = new DraftBoard((await planOn(running(), loadedOf(fileWith({})))).snapshot);
+  expect(sansOfNodes(cluster.wide, board)).toMatchObject([{ why: expect.stringContaining('cp-1 belongs to a control plane that leaves') }]);
 });
 
 it('accepts wildcards in shared settings', () => {

@@ -15,6 +15,7 @@ import { appliedSettings, brokenEntries, defaultsOfCluster, heldConfiguration } 
 import { nodeSettingChanges, sharedFlagChanges, shownSetting } from './component-changes.ts';
 import type { Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
+import { sansOfNodes } from './sans-of-nodes.ts';
 import { versionChange } from './version-change.ts';
 import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
@@ -32,6 +33,7 @@ export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: 
     ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board)),
     ...defaultsChange(cluster.wide, board),
     ...kubeProxyModeChange(cluster.wide, board),
+    ...sansOfNodes(cluster.wide, board),
     ...nodeChanges(cluster, board),
     ...addonChanges(cluster.wide, board),
     ...nodeSettingChanges(cluster, board),
