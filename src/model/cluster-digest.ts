@@ -22,5 +22,6 @@ function plainNode(node: ClusterNode): object {
     taints: node.taints.openFor(node.name),
     args: node.args.openFor(node.name),
     kubeletConfig: node.kubeletConfig.openFor(node.name),
+    ...(node.system !== undefined && { system: node.system.openFor(node.name) }),
   };
 }

@@ -7,6 +7,8 @@ import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
 import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
 import type { DnsSettings } from './dns.ts';
+import type { NodeSystem } from './node-system.ts';
+import { PLAIN_SYSTEM } from './node-system.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -47,6 +49,8 @@ export interface Registry {
   readonly mirrors: readonly ClusterScoped<string>[];
   /** Whether the cluster file names a login for it. Planners never see the login itself. */
   readonly hasLogin: boolean;
+  /** Certificates of a private CA, in PEM format. */
+  readonly ca?: ClusterScoped<string>;
 }
 
 /** Where kubewright finds a secret when it needs it. The cluster file contains no secrets. */
@@ -129,6 +133,8 @@ export interface ClusterWide {
     /** If absent, the cluster's defaults decide. */
     readonly policy?: 'enabled' | 'disabled';
     readonly podCIDR: ClusterScoped<string>;
+    /** Prefix length of each node's part of `podCIDR`. If absent, 24. */
+    readonly nodePodPrefix?: ClusterScoped<number>;
     readonly serviceCIDR: ClusterScoped<string>;
     /** Set in a dual-stack cluster. */
     readonly ipv6?: { readonly podCIDR: ClusterScoped<string>; readonly serviceCIDR: ClusterScoped<string> };
@@ -183,6 +189,10 @@ export interface ClusterNode {
   readonly args: NodeScoped<ComponentArgs<string>>;
   /** KubeletConfiguration fields only for this node's kubelet. They override the fields for all nodes. */
   readonly kubeletConfig: NodeScoped<Readonly<Record<string, unknown>>>;
+  /** Read it with `systemOf`. Absent if the file has no such settings for the node. */
+  readonly system?: NodeScoped<NodeSystem>;
+  /** Only for commands that select nodes. Its settings are already among those of the node. */
+  readonly pool?: string;
 }
 
 /** A control plane as other nodes see it: an upstream of the API proxy. */
@@ -222,4 +232,8 @@ export const API_SERVER_PORT = 6443;
 
 export function contextOf(cluster: Cluster, node: ClusterNode): NodeContext {
   return { node, wide: cluster.wide, controlPlanes: cluster.controlPlanes };
+}
+
+export function systemOf({ name, system }: ClusterNode): NodeSystem {
+  return system?.openFor(name) ?? PLAIN_SYSTEM;
 }

@@ -17,7 +17,7 @@ export const kubeControllerManagerFlags: FlagRules = {
     ...node('a directory that depends on the operating system. With a read-only /usr, the default cannot be created', 'remove it: the pod gets no files of the machine'),
     names: 'file',
   },
-  ...each(managed('the pod range and its parts are the network of the cluster', 'write the range as spec.network.podCIDR'), [
+  ...each(managed('the pod range and its parts are the network of the cluster', 'write the range as spec.network.podCIDR, and the size of its parts as spec.network.nodePodPrefix'), [
     'allocate-node-cidrs',
     'cidr-allocator-type',
     'cluster-cidr',

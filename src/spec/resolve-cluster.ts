@@ -18,7 +18,7 @@ import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-co
 import { DNS_INDEX } from '../model/dns.ts';
 import { sharedArgs } from '../model/flag-table.ts';
 import { membership } from '../model/membership.ts';
-import { addressInRange } from '../model/ranges.ts';
+import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import type { MaxUnavailable, RolloutGroup } from '../model/rollout.ts';
 import type { NodeName } from '../model/scope.ts';
@@ -36,6 +36,8 @@ import { withExposedMetrics } from './exposed-metrics.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
 import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
+import { ownKubeletConfig, systemResolver } from './resolve-system.ts';
+import type { NodeSystem } from '../model/node-system.ts';
 
 const ENDPOINT_PORT = 7443;
 
@@ -49,7 +51,8 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const { spec } = file;
   const absolute = absolutePath(located.file, home);
   const ssh = resolveSsh(spec.ssh, absolute);
-  const nodes = spec.nodes.map((entry, index) => resolveNode(entry, index, located)).sort((a, b) => compareStrings(a.name, b.name));
+  const systemOf = systemResolver(spec);
+  const nodes = spec.nodes.map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) })).sort((a, b) => compareStrings(a.name, b.name));
   return {
     wide: resolveWide(withExposedMetrics(file), located),
     ssh,
@@ -91,6 +94,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       plugin: network.plugin,
       ...(network.policy !== undefined && { policy: network.policy }),
       podCIDR: clusterScoped(network.podCIDR),
+      ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
       serviceCIDR: clusterScoped(network.serviceCIDR),
       ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
       dnsDomain: clusterScoped(spec.dns.domain),
@@ -160,7 +164,13 @@ function resolveProxy({ httpProxy, httpsProxy, noProxy }: ProxyEntry): OutboundP
   };
 }
 
-function resolveNode(entry: NodeEntry, index: number, located: LocatedDocument): ClusterNode {
+/** Settings that a node shares with its pool or the cluster. */
+interface Inherited {
+  readonly kubeletConfig: Readonly<Record<string, unknown>>;
+  readonly system: NodeSystem | undefined;
+}
+
+function resolveNode(entry: NodeEntry, index: number, located: LocatedDocument, { kubeletConfig, system }: Inherited): ClusterNode {
   const name = nodeName(entry);
   return {
     name,
@@ -173,7 +183,9 @@ function resolveNode(entry: NodeEntry, index: number, located: LocatedDocument):
       name,
       eachComponent((key) => componentArgs(entry[key]?.extraArgs ?? {}, located, ['spec', 'nodes', index, key, 'extraArgs'])),
     ),
-    kubeletConfig: new NodeScoped(name, entry.kubelet?.config ?? {}),
+    kubeletConfig: new NodeScoped(name, kubeletConfig),
+    ...(system !== undefined && { system: new NodeScoped(name, system) }),
+    ...(entry.pool !== undefined && { pool: entry.pool }),
   };
 }
 

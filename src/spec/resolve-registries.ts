@@ -2,6 +2,7 @@ import { clusterScoped } from '../model/cluster-scoped.ts';
 import type { Registry, RegistryLogin, SecretSource } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { RegistryEntry, SecretEntry } from './schema.ts';
+import { certificatesIn } from '../model/pem.ts';
 
 type Entries = Readonly<Record<string, RegistryEntry>>;
 
@@ -9,7 +10,7 @@ type Entries = Readonly<Record<string, RegistryEntry>>;
 export function resolveRegistries(entries: Entries): readonly Registry[] {
   return Object.entries(entries)
     .sort(([a], [b]) => compareStrings(a, b))
-    .map(([name, { mirrors, credentials }]) => ({ name: clusterScoped(name), mirrors: mirrors.map((mirror) => clusterScoped(mirror)), hasLogin: credentials !== undefined }));
+    .map(([name, { mirrors, credentials, ca }]) => ({ name: clusterScoped(name), mirrors: mirrors.map((mirror) => clusterScoped(mirror)), hasLogin: credentials !== undefined, ...(ca !== undefined && { ca: clusterScoped(certificatesIn(ca) ?? '') }) }));
 }
 
 /** Logins by name of the registry, with absolute paths. The file must be valid. */

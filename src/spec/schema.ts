@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { featureNames } from '../model/features.ts';
-import { isIPv4Address, parseRange } from '../model/ranges.ts';
+import { NODE_POD_RANGE_PREFIX, isIPv4Address, parseRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { roles } from '../model/cluster.ts';
@@ -15,6 +15,7 @@ import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
 import { workloadKeys } from './rollout-schema.ts';
 import { ipv6AddressSchema, ipv6Schema } from './ipv6-schema.ts';
+import { containerdSchema, dataDirSchema, osSchema, registryCaSchema } from './system-schema.ts';
 
 /** A text with a format. The error is the problem code for a wrong value. */
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
@@ -34,6 +35,12 @@ const component = z.strictObject({ extraArgs: extraArgs.default({}) });
 
 const configuration = (describe: string) => z.record(z.string(), z.json()).default({}).describe(describe);
 
+const kubeletDataDir = dataDirSchema.describe('folder for the volumes of pods, instead of /var/lib/kubelet. It cannot change after the node has joined');
+
+/** A /28 has addresses for 13 pods. */
+const [LEAST_NODE_PREFIX, MOST_NODE_PREFIX] = [16, 28];
+const NO_NODE_PREFIX = { error: 'node-prefix-invalid' satisfies ProblemCode };
+
 const network = z.strictObject({
   plugin: z.enum(['flannel', 'none']).default('flannel').describe('network plugin. With none, you install one yourself'),
   policy: z
@@ -42,7 +49,13 @@ const network = z.strictObject({
     .describe(
       'with flannel: whether nodes enforce NetworkPolicies. It can change later. The default is enabled. Clusters made by kubewright 0.1.0 do not enforce them until you write enabled',
     ),
-  podCIDR: form('range-invalid', isRange).default(DEFAULT_RANGES.podCIDR).describe('IPv4 range of the pods. Each node gets a /24 of it. It cannot change later'),
+  podCIDR: form('range-invalid', isRange).default(DEFAULT_RANGES.podCIDR).describe('IPv4 range of the pods. Each node gets a part of it. It cannot change later'),
+  nodePodPrefix: z
+    .int()
+    .min(LEAST_NODE_PREFIX, NO_NODE_PREFIX)
+    .max(MOST_NODE_PREFIX, NO_NODE_PREFIX)
+    .default(NODE_POD_RANGE_PREFIX)
+    .describe('prefix length of the part of podCIDR that each node gets. A /24 is enough for 253 pods. It cannot change later'),
   serviceCIDR: form('range-invalid', isRange).default(DEFAULT_RANGES.serviceCIDR).describe('IPv4 range of the services. It cannot change later'),
   ipv6: ipv6Schema,
 });
@@ -96,6 +109,12 @@ const pool = z.strictObject({
   labels: labels.describe('labels of each node object of the pool'),
   taints: taints.describe('taints of each node of the pool'),
   ssh: z.strictObject(sharedReach).optional().describe('SSH settings for the machines of the pool'),
+  os: osSchema.optional().describe('packages and kernel settings for the nodes of the pool, in addition to spec.os'),
+  containerd: containerdSchema.optional().describe('containerd on the nodes of the pool, with precedence over spec.containerd'),
+  kubelet: z
+    .strictObject({ config: configuration('fields of KubeletConfiguration for the nodes of the pool, with precedence over spec.kubelet.config'), dataDir: kubeletDataDir })
+    .optional()
+    .describe('the kubelets of the pool'),
   maxUnavailable: maxUnavailable.optional().describe('the limit for the workers of the pool, instead of that of spec.rollout.workers. Pools are upgraded one after another'),
 });
 
@@ -116,9 +135,11 @@ const node = z.strictObject({
   scheduler: component.optional().describe('node scope: flags of the scheduler on this control plane'),
   etcd: component.optional().describe('node scope: flags of the etcd member on this control plane'),
   kubelet: z
-    .strictObject({ config: configuration('fields of KubeletConfiguration for this node, with precedence over spec.kubelet.config') })
+    .strictObject({ config: configuration('fields of KubeletConfiguration for this node, with precedence over spec.kubelet.config'), dataDir: kubeletDataDir })
     .optional()
     .describe('node scope: the kubelet of this node'),
+  os: osSchema.optional().describe('packages and kernel settings for this node, in addition to those of its pool and spec.os'),
+  containerd: containerdSchema.optional().describe('containerd on this node, with precedence over its pool and spec.containerd'),
 });
 
 const controlPlane = z.strictObject({
@@ -177,6 +198,7 @@ const registry = z.strictObject({
     .array(form('mirror-url-invalid', isMirrorUrl))
     .default([])
     .describe('URLs of mirrors, which nodes try in this order before the registry itself. A URL with a path must be the root of the API, so it contains /v2'),
+  ca: registryCaSchema,
   credentials: z
     .strictObject({
       username: form('registry-user-invalid', isRegistryUser).describe('user name for the login'),
@@ -249,13 +271,15 @@ const spec = z.strictObject({
     .describe(
       'Pod Security Standard for namespaces without labels for it. baseline rejects pods with access to their node, except in the namespaces of the cluster itself. Running pods stay as they are',
     ),
-  kubelet: z.strictObject({ config: configuration('fields of KubeletConfiguration for every node') }).prefault({}),
   kubeProxy: kubeProxy.prefault({}),
   monitoring: monitoring.prefault({}),
+  kubelet: z.strictObject({ config: configuration('fields of KubeletConfiguration for every node'), dataDir: kubeletDataDir }).prefault({}),
+  os: osSchema.optional().describe('packages and kernel settings for every node'),
+  containerd: containerdSchema.optional().describe('containerd on every node'),
   proxy: proxy.optional().describe('HTTP proxy for the container runtime and the kubelet of every node'),
   backup: backup.optional().describe('every control plane takes snapshots of etcd by itself, and keeps the newest ones on its own disk. Without it, there are none'),
   distribution: distribution.prefault({}),
-  registries: z.record(form('registry-name-invalid', isRegistryName), registry).default({}).describe('mirrors and logins for registries, by the name of the registry'),
+  registries: z.record(form('registry-name-invalid', isRegistryName), registry).default({}).describe('mirrors, logins and CAs for registries, by the name of the registry'),
   addons: z
     .strictObject({ metricsServer: z.strictObject({ enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs') }).prefault({}) })
     .prefault({}),

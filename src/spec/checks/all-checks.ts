@@ -18,6 +18,7 @@ import { checkKubeProxy } from './kube-proxy.ts';
 import { checkFileKeys } from './control-plane-files.ts';
 import { checkEndpoint } from './endpoint.ts';
 import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
+import { checkSystem } from './system.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -45,6 +46,7 @@ export const allChecks: readonly Check[] = [
   checkComponentsOnWorkers,
   checkLabelsAndTaints,
   checkNodeNetworks,
+  checkSystem,
   checkProxy,
   checkDistribution,
   checkSecrets,

@@ -6,8 +6,8 @@ import type { PartlyClusterFile } from '../salvage.ts';
 import type { ExtraArgs } from '../schema.ts';
 import { placedNodes } from './check.ts';
 
-/** The place of settings: for all nodes, or under the node with this address. */
 type Place = { readonly scope: 'cluster' } | { readonly scope: 'node'; readonly address: string | undefined; readonly ipv6Address?: string | undefined };
+/** The place of settings: for all nodes, or under the node with this address. A pool counts as a node without an address. */
 
 /** The flags of one component at one place in the file. */
 export interface PlacedArgs {
@@ -44,6 +44,10 @@ export function placedFields(file: PartlyClusterFile): readonly PlacedFields[] {
   return [
     { kind: 'KubeletConfiguration', fields: kubelet?.config ?? {}, under: ['spec', 'kubelet', 'config'], place: cluster },
     { kind: 'KubeProxyConfiguration', fields: kubeProxy?.config ?? {}, under: ['spec', 'kubeProxy', 'config'], place: cluster },
+    ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]): PlacedFields => {
+      const under = ['spec', 'pools', name, 'kubelet', 'config'];
+      return { kind: 'KubeletConfiguration', fields: pool?.kubelet?.config ?? {}, under, place: { scope: 'node', address: undefined } };
+    }),
     ...placedNodes(file).map(({ index, node }): PlacedFields => {
       const under = ['spec', 'nodes', index, 'kubelet', 'config'];
       return { kind: 'KubeletConfiguration', fields: node.kubelet?.config ?? {}, under, place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address } };

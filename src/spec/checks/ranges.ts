@@ -12,13 +12,15 @@ type RangeKey = 'podCIDR' | 'serviceCIDR';
  * Prefixes that kubeadm accepts. A node mask may be at most 16 bits longer than the pod range. A service range may have at most 20 host bits, and needs 10
  * addresses.
  */
-const PREFIXES: Readonly<Record<RangeKey, { readonly least: number; readonly most: number }>> = {
-  podCIDR: { least: 8, most: NODE_POD_RANGE_PREFIX },
+const prefixesOf = (nodePrefix: number): Readonly<Record<RangeKey, { readonly least: number; readonly most: number }>> => ({
+  podCIDR: { least: Math.max(8, nodePrefix - 16), most: nodePrefix },
   serviceCIDR: { least: 12, most: 28 },
-};
+});
+const nodePrefixOf = (file: PartlyClusterFile): number => file.spec?.network?.nodePodPrefix ?? NODE_POD_RANGE_PREFIX;
 const RESERVED = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
-/** A /24 without the network address, the broadcast address and the address of the bridge. */
-const PODS_PER_NODE = 253;
+/** A node's range without the network address, the broadcast address and the address of the bridge. */
+const podsPerNode = (file: PartlyClusterFile): number => 2 ** (32 - nodePrefixOf(file)) - 3;
+const DEFAULT_MAX_PODS = 110;
 
 interface Written {
   readonly key: RangeKey;
@@ -39,15 +41,15 @@ function bothRanges(file: PartlyClusterFile): readonly Written[] {
 const pathOf = (key: RangeKey): readonly string[] => ['spec', 'network', key];
 
 /** Checks each range separately: host bits, size, reserved addresses. */
-export const checkRanges: Check = (file) => bothRanges(file).flatMap((written) => [...hostBits(written), ...size(written), ...reserved(written)]);
+export const checkRanges: Check = (file) => bothRanges(file).flatMap((written) => [...hostBits(written), ...size(written, nodePrefixOf(file)), ...reserved(written)]);
 
 function hostBits({ key, text, range }: Written): readonly SpecFinding[] {
   const network = formatRange(range);
   return network === text ? [] : [{ code: 'range-host-bits', path: pathOf(key), message: `${key} ${text} has bits after its prefix`, fix: `write ${network}` }];
 }
 
-function size({ key, text, range }: Written): readonly SpecFinding[] {
-  const { least, most } = PREFIXES[key];
+function size({ key, text, range }: Written, nodePrefix: number): readonly SpecFinding[] {
+  const { least, most } = prefixesOf(nodePrefix)[key];
   if (range.prefix >= least && range.prefix <= most) return [];
   return [{ code: 'range-size', path: pathOf(key), message: `${key} ${text} is too ${range.prefix > most ? 'small' : 'large'}`, fix: `a prefix from /${least} to /${most}` }];
 }
@@ -91,14 +93,14 @@ function overNodes(file: PartlyClusterFile, { key, text, range }: Written): read
 export const checkPodRange: Check = (file) => {
   const nodes = file.spec?.nodes?.length ?? 0;
   return writtenRange(file, 'podCIDR').flatMap(({ text, range }) => {
-    const capacity = nodeCapacity(range);
+    const capacity = nodeCapacity(range, nodePrefixOf(file));
     if (capacity === 0 || capacity >= nodes) return [];
     return [
       {
         code: 'pod-range-too-small',
         path: pathOf('podCIDR'),
-        message: `podCIDR ${text} has ${capacity} parts of /${NODE_POD_RANGE_PREFIX} for ${nodes} nodes`,
-        fix: `a prefix of at most /${prefixForNodes(nodes)}`,
+        message: `podCIDR ${text} has ${capacity} parts of /${nodePrefixOf(file)} for ${nodes} nodes`,
+        fix: `a prefix of at most /${prefixForNodes(nodes, nodePrefixOf(file))}`,
       } as const,
     ];
   });
@@ -106,8 +108,13 @@ export const checkPodRange: Check = (file) => {
 
 /** maxPods must fit into a node's part of the pod range. */
 export const checkMaxPods: Check = (file) =>
-  placedFields(file).flatMap(({ kind, fields, under }) => {
+  placedFields(file).flatMap(({ kind, fields, under }): readonly SpecFinding[] => {
     const maxPods = kind === 'KubeletConfiguration' ? fields['maxPods'] : undefined;
-    if (typeof maxPods !== 'number' || maxPods <= PODS_PER_NODE || file.spec?.network?.plugin !== 'flannel') return [];
-    return [{ code: 'max-pods-over-range', path: [...under, 'maxPods'], message: `maxPods ${maxPods} is above the ${PODS_PER_NODE} addresses that a node has for pods` } as const];
+    if (file.spec?.network?.plugin !== 'flannel') return [];
+    if (maxPods === undefined && under[1] === 'kubelet' && podsPerNode(file) < DEFAULT_MAX_PODS) {
+      const message = `a node has ${podsPerNode(file)} addresses for pods, and maxPods is ${DEFAULT_MAX_PODS} by default`;
+      return [{ code: 'max-pods-over-range', path: ['spec', 'network', 'nodePodPrefix'], message, fix: `write spec.kubelet.config.maxPods: ${podsPerNode(file)}` } as const];
+    }
+    if (typeof maxPods !== 'number' || maxPods <= podsPerNode(file)) return [];
+    return [{ code: 'max-pods-over-range', path: [...under, 'maxPods'], message: `maxPods ${maxPods} is above the ${podsPerNode(file)} addresses that a node has for pods` } as const];
   });
