@@ -86,6 +86,9 @@ import { workloadVariablesAbsentKind } from './kinds/workload-variables-absent.t
 import { firewallRulesKind } from './kinds/firewall-rules.ts';
 import { selinuxKind } from './kinds/selinux.ts';
 import { swapOffKind } from './kinds/swap-off.ts';
+import { dataFolderKind } from './kinds/data-folder.ts';
+import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
+import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -105,6 +108,7 @@ export const registry = {
   'control-plane-schedulable': controlPlaneSchedulableKind,
   'controllers-restarted': controllersRestartedKind,
   'daemon-pods-ready': daemonPodsReadyKind,
+  'data-folder': dataFolderKind,
   'departed-nodes': departedNodesKind,
   'dns-address': dnsAddressKind,
   'dns-settings': dnsSettingsKind,
@@ -173,6 +177,7 @@ export const registry = {
   'published-cas': publishedCasKind,
   'read-files': readFilesKind,
   'rolled-out': rolledOutKind,
+  'runtime-restarted': runtimeRestartedKind,
   'sa-key-rotation-ended': saKeyRotationEndedKind,
   'sa-keys': saKeysKind,
   'sa-keys-proven': saKeysProvenKind,
@@ -184,6 +189,7 @@ export const registry = {
   selinux: selinuxKind,
   'swap-off': swapOffKind,
   sysctl: sysctlKind,
+  'sysctl-restored': sysctlRestoredKind,
   'token-create': tokenCreateKind,
   'token-generate': tokenGenerateKind,
   'tokens-revoked': tokensRevokedKind,

@@ -5,6 +5,7 @@ import type { MachineFacts } from './machine/machine-facts.ts';
 import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
 import type { PreflightFacts, LookedAt } from './preflight/preflight-facts.ts';
 import type { MachineState } from './machine/machine-state.ts';
+import type { RuntimeFile } from './machine/runtime-config.ts';
 
 /** The state of a file. `later`: a step will write it, so its content is known only after that step. Its mode may be known before. */
 export type FileFact =
@@ -89,6 +90,8 @@ export interface HostFacts extends MachineFacts {
   readonly ledger?: LedgerFacts;
   /** Only if it was requested. */
   readonly machine?: MachineState;
+  /** Only if it was requested. */
+  readonly runtime?: readonly RuntimeFile[];
   /** Only if it was requested. */
   readonly encryption?: EncryptionFacts;
   /** Only if it was requested. */

@@ -6,6 +6,10 @@ export type ProbeRequest =
   | { readonly probe: 'folder'; readonly path: string }
   | { readonly probe: 'unit'; readonly unit: string }
   | { readonly probe: 'sysctl'; readonly name: string }
+  /** Whether the kernel has this module, also if it is built in or has another name. */
+  | { readonly probe: 'module'; readonly name: string }
+  /** The files of containerd's configuration (`machine/runtime-config.ts`). */
+  | { readonly probe: 'runtime' }
   | { readonly probe: 'package'; readonly name: string }
   /** The certificates of a PEM file. A key in the same file stays on the host. */
   | { readonly probe: 'certificate'; readonly path: string }
@@ -31,6 +35,8 @@ export interface MergedProbes {
   readonly folders: readonly string[];
   readonly units: readonly string[];
   readonly sysctls: readonly string[];
+  readonly modules: readonly string[];
+  readonly runtime: boolean;
   readonly packages: readonly string[];
   readonly certificates: readonly string[];
   readonly kubeconfigs: readonly string[];
@@ -50,6 +56,8 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     folders: all('folder', (request) => request.path),
     units: all('unit', (request) => request.unit),
     sysctls: all('sysctl', (request) => request.name),
+    modules: all('module', (request) => request.name),
+    runtime: requests.some(({ probe }) => probe === 'runtime'),
     packages: all('package', (request) => request.name),
     certificates: all('certificate', (request) => request.path),
     kubeconfigs: all('kubeconfig', (request) => request.path),

@@ -35,6 +35,7 @@ import { recoveryEffects } from './recovery-effects.ts';
 import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect, Work } from './work.ts';
+import { systemEffects } from './system-effects.ts';
 
 /** Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting. All other kinds do what they predict. */
 const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
@@ -49,6 +50,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   },
   absent: ({ path }, { machine }) => machine.remove(path),
   'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
+  ...systemEffects,
   ...caEffects,
   ...saKeyEffects,
   ...certificateEffects,

@@ -6,6 +6,7 @@ import type { FileFact, HostFacts, LockFact, PlatformFacts, RunFact, UnitFact } 
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
 import { encodeRunName } from '../shell/run-name.ts';
 import { certificatePem } from './certificate-der.ts';
+import { CONTAINERD_CONFIG, DROP_INS_DIR } from '../facts/machine/runtime-config.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
@@ -70,6 +71,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     // For preflight, all simulated machines are suitable.
     preflight: '',
     machine: '',
+    runtime: runtimeConfig(facts),
     etcddata: facts.hasEtcdData ? 'yes\n' : '',
     ledger,
     encryption: facts.encryption === undefined ? '' : printEncryption(facts.encryption),
@@ -78,6 +80,11 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     lock: facts.lock === undefined ? '' : lock(facts.lock),
   };
   return JSON.stringify(Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, base64(text)])));
+}
+
+function runtimeConfig({ files }: HostFacts): string {
+  const dropIns = Object.keys(files).filter((path) => path.startsWith(`${DROP_INS_DIR}/`));
+  return lines([CONTAINERD_CONFIG, ...dropIns.toSorted()].flatMap((path) => (files[path]?.type === 'file' ? [`#${path}`, files[path].text ?? ''] : [])));
 }
 
 function only<T>(map: Readonly<Record<string, T>>, keys: readonly string[]): readonly (readonly [string, T])[] {

@@ -14,6 +14,7 @@ const kubeProxy = (field: string): string => clusterText({ spec: `kubeProxy: { c
 const nodeKubelet = (field: string): string => clusterText({ nodes: [controlPlane(1), worker(`kubelet: { config: { ${field} } }`)] });
 const registry = (text: string, name = 'r.example.com'): string => clusterText({ spec: `registries: { ${name}: { ${text} } }` });
 const password = (text: string): string => registry(`credentials: { username: ops, password: ${text} }`);
+const spec = (text: string): string => clusterText({ spec: text });
 const network = (range: string): string => clusterText({ spec: `network: { ${range} }` });
 const dns = (settings: string): string => clusterText({ spec: `dns: { ${settings} }` });
 const nodes = (...list: readonly string[]): string => clusterText({ nodes: list });
@@ -95,7 +96,23 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'ranges-overlap': [network('podCIDR: 10.96.0.0/12, serviceCIDR: ¦10.100.0.0/16'), network('podCIDR: ¦10.96.0.0/12')],
   'range-over-node': [nodes('{ name: cp-1, address: ¦10.244.0.11, role: control-plane }'), nodes('{ name: cp-1, address: ¦10.96.0.11, role: control-plane }')],
   'pod-range-too-small': [network('podCIDR: ¦10.244.0.0/23')],
-  'max-pods-over-range': [kubelet('maxPods: ¦300'), nodeKubelet('maxPods: ¦300')],
+  'max-pods-over-range': [network('nodePodPrefix: ¦26'), kubelet('maxPods: ¦300'), nodeKubelet('maxPods: ¦300')],
+
+  'node-prefix-invalid': [network('nodePodPrefix: ¦29')],
+
+  'package-invalid': [spec('os: { packages: [¦haproxy-] }'), spec('pools: { a: { os: { packages: [¦--purge] } } }')],
+  'module-invalid': [nodes(controlPlane(1, 'os: { modules: [¦nbd max_part=8] }'))],
+  'sysctl-invalid': [spec('os: { sysctls: { ¦swappiness: 1 } }'), spec('os: { sysctls: { ¦net.//.x: 1 } }')],
+  'sysctl-value-invalid': [spec('os: { sysctls: { vm.swappiness: ¦true } }'), spec('os: { sysctls: { vm.swappiness: ¦"1\\nkernel.panic = 0" } }')],
+  'sysctl-managed': [spec('os: { sysctls: { vm.overcommit_memory: ¦2 } }')],
+  'sysctl-of-kube-proxy': [spec('os: { sysctls: { ¦net.netfilter.nf_conntrack_max: 1000000 } }')],
+  'runtime-name-invalid': [spec('containerd: { runtimes: { ¦Kata_1: {} } }')],
+  'containerd-config-invalid': [spec('containerd: { config: ¦"[debug" }')],
+  'containerd-config-version': [spec('containerd: { config: ¦"version = 2" }'), spec(`containerd: { config: ¦"[plugins.'io.containerd.grpc.v1.cri'.containerd]" }`)],
+  'containerd-config-managed': [spec(`pools: { a: { containerd: { config: ¦"root = '/data'" } } }`)],
+  'data-dir-invalid': [spec('containerd: { dataDir: ¦data }'), spec('kubelet: { dataDir: ¦/data/../etc }')],
+  'data-dir-taken': [spec('containerd: { dataDir: ¦/var/lib }'), spec('containerd: { dataDir: /data }\nkubelet: { dataDir: ¦/data/kubelet }')],
+  'ca-invalid': [registry('ca: ¦ca.pem')],
 
   'no-control-plane': [clusterText({ nodes: [worker('labels: {}')] }).replace('nodes:', '¦nodes:'), clusterText({ nodes: [] }).replace('nodes:', 'nodes: ¦[]')],
   'control-planes-even': [nodes(controlPlane(1), controlPlane(2)).replace('nodes:', '¦nodes:')],
@@ -183,7 +200,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     flags('distributed-tracing-address: ¦"10.0.0.21:4317"', 'etcd'),
   ],
 
-  'field-unknown': [kubelet('¦maxPod: 200'), kubelet('¦constructor: 1'), nodeKubelet('¦maxPod: 200'), kubeProxy('iptables: { ¦masqueradeAl: true }')],
+  'field-unknown': [spec('pools: { a: { kubelet: { config: { ¦maxPod: 5 } } } }'), kubelet('¦maxPod: 200'), kubelet('¦constructor: 1'), nodeKubelet('¦maxPod: 200'), kubeProxy('iptables: { ¦masqueradeAl: true }')],
   'field-type': [
     kubelet('maxPods: ¦"200"'),
     kubelet('evictionHard: ¦{ memory.available: 100 }'),

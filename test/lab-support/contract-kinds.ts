@@ -9,6 +9,7 @@ export const KINDS_AFTER_DEPLOYMENT: readonly Kind[] = ['kubeadm-reset', 'member
 const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'kernel modules, which lab machines share with their host': ['module'],
   'stock machines': ['firewall-rules', 'selinux', 'swap-off'],
+  'settings of nodes': ['data-folder', 'runtime-restarted', 'sysctl-restored'],
   'used machines': ['leftovers-cleared'],
   'removals and moves': [
     'connections-forgotten',

@@ -2,6 +2,7 @@ import { modulesKey, sysctlKey } from '../../facts/keys.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { sysctlPath, sysctlValue } from '../../model/node-system.ts';
 
 /** A loaded kernel module. A file in `modules-load.d` loads it again at boot. */
 export interface ModuleAction {
@@ -29,8 +30,6 @@ export interface SysctlAction {
   readonly value: string;
 }
 
-const pathOf = (name: string): string => `/proc/sys/${name.replaceAll('.', '/')}`;
-
 export const sysctlKind: Kind<SysctlAction> = {
   words: ({ name, value }) => `set ${name} = ${value}`,
   details: ({ name, value }) => ({ command: command('sysctl', '-w', `${name}=${value}`) }),
@@ -38,8 +37,8 @@ export const sysctlKind: Kind<SysctlAction> = {
   progress: ({ name, value }, reading) => {
     const fact = reading.read(sysctlKey(name));
     if (fact.state !== 'known') return 'unknown';
-    return fact.value === value ? 'done' : 'absent';
+    return fact.value !== undefined && sysctlValue(fact.value) === sysctlValue(value) ? 'done' : 'absent';
   },
-  script: ({ name, value }) => ({ shell: `${command('kw_ledger', pathOf(name), 'sysctl')}\nprintf '%s\\n' ${quote(value)} > ${quote(pathOf(name))}`, inputs: [] }),
+  script: ({ name, value }) => ({ shell: `${command('kw_ledger', sysctlPath(name), 'sysctl')}\nprintf '%s\\n' ${quote(value)} > ${quote(sysctlPath(name))}`, inputs: [] }),
   predict: ({ name, value }, view) => withHost(view, ({ sysctls }) => ({ sysctls: { ...sysctls, [name]: value } })),
 };

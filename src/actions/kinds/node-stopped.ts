@@ -8,6 +8,7 @@ import type { Kind } from '../kind.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned } from './as-planned.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /**
  * Stops everything of a cluster on the host: the kubelet, all containers, and kubewright's runtime. It ignores etcd's membership, because the whole cluster
@@ -111,7 +112,8 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       `ended() { for p in $(left); do kill -9 "$p" 2>/dev/null; done; [ -z "$(left)" ]; }`,
       `kw_pause=0.05 kw_until ${ENDED_SECONDS} 'every container has ended' ended`,
       `systemctl stop kubepods.slice 2>/dev/null || :`,
-      `for below in ${command(...MOUNTED_BELOW)}; do kw_unmount "$below"; done`,
+      KUBELET_DATA_SHELL,
+      `for below in ${command(...MOUNTED_BELOW)} "$kw_kubelet_data"; do kw_unmount "$below"; done`,
       `for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || { umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done`,
     ].join('\n'),
     inputs: [],

@@ -1,5 +1,6 @@
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import type { MeansKind } from '../kind.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /** The pods of this node have the new CA in their files. Programs that read the file for each connection then need no restart. */
 export interface PodCasAction {
@@ -17,8 +18,9 @@ export const podCasKind: MeansKind<PodCasAction> = {
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
   script: () => ({
     shell: [
+      KUBELET_DATA_SHELL,
       'are_updated() {',
-      '  for file in /var/lib/kubelet/pods/*/volumes/kubernetes.io~projected/kube-api-access-*/ca.crt; do',
+      '  for file in "$kw_kubelet_data"/pods/*/volumes/kubernetes.io~projected/kube-api-access-*/ca.crt; do',
       `    [ ! -e "$file" ] || cmp -s "$file" ${CLUSTER_CA} || return 1`,
       '  done',
       '}',

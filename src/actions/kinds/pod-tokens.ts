@@ -6,6 +6,7 @@ import { count } from '../../util/count.ts';
 import type { MeansKind } from '../kind.ts';
 import { restartKubelet } from './kubelet-client-certificate.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /** The pods of a node have new tokens in their files. The kubelet keeps tokens in its memory for most of their lifetime, and asks for new ones after a restart. */
 export interface PodTokensAction {
@@ -32,10 +33,11 @@ const UPDATED_SECONDS = 150;
 /** It does not update the files of pods that are ending. Other pods would lose the API. */
 const lateTokens = (node: string): string =>
   `
+${KUBELET_DATA_SHELL}
 late() {
-  find /var/lib/kubelet/pods -path '*/volumes/kubernetes.io~projected/*' -type f -size -64k -exec grep -l '^eyJ' {} + 2> /dev/null | while read -r file; do
+  find "$kw_kubelet_data/pods" -path '*/volumes/kubernetes.io~projected/*' -type f -size -64k -exec grep -l '^eyJ' {} + 2> /dev/null | while read -r file; do
     is_old "$(kw_token_key < "$file")" && printf '%s\\n' "$file"
-  done | sed 's|^/var/lib/kubelet/pods/||; s|/.*||' | sort -u
+  done | sed "s|^$kw_kubelet_data/pods/||; s|/.*||" | sort -u
 }
 are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then

@@ -31,6 +31,7 @@ import { observePodView } from '../look/observe-pod-view.ts';
 import { observeReach } from '../look/observe-reach.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
+import { nodeSettingsProbes } from '../../rules/verify/node-settings.ts';
 
 /** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
 const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
@@ -61,7 +62,7 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const expected = expectedOf(cluster);
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
   const targets = { endpointHost: expected.endpoint.host, apiPort: API_SERVER_PORT, controlPlanes: controlPlanesOf(expected) };
-  const probes = roles.flatMap((role) => verifyProbes({ role }));
+  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];
   const controlPlanes = controlPlaneIds(expected.nodes);
   const apiServers = new ChannelOf<HostId>();
   const unable = new Set<string>();

@@ -13,6 +13,9 @@ import { packagesShell } from '../probes/packages.ts';
 import { textsShell } from '../probes/file-texts.ts';
 import { unitsShell } from '../probes/units.ts';
 import { MACHINE_STATE } from '../machine/machine-state.ts';
+import { RUNTIME_CONFIG } from '../machine/runtime-config.ts';
+import { sysctlPath } from '../../model/node-system.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -36,10 +39,7 @@ function sections(probes: MergedProbes): readonly Section[] {
   const texts = [...probes.texts.map(quote), ...inFolders('*.yaml')].join(' ');
   return [
     ['platform', PLATFORM],
-    [
-      'modules',
-      'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do [ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay',
-    ],
+    ['modules', probes.modules.length === 0 ? MODULES : `${MODULES}\n${each(probes.modules, HAS_MODULE)}`],
     // If stat prints no line for a path, it is absent. That is certain only if the list is complete. Exit code 1 means absent files.
     ['stat', `${files === '' ? ':' : `stat -c '%n|%F|%s|%a|%U:%G' ${files} 2>/dev/null`}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
@@ -56,6 +56,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
+    ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],
     ['machine', probes.machine ? MACHINE_STATE : ':'],
     ['encryption', probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE],
     ['ownetcd', probes.ownEtcd ? OWN_ETCD_STATE : ':'],
@@ -83,9 +84,15 @@ const LINKS = `[ "$#" = 0 ] || {
   done
 }`;
 
+const MODULES =
+  'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do [ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay';
+
+/** Prints `$f` if the module is loaded or built in. It may be an alias. */
+const HAS_MODULE = `for m in "$f" $(modprobe -R "$f"); do if [ -d "/sys/module/$m" ] || [ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi; done`;
+
 /** Uses `cat`, because the `read` of dash would get only the first digit of a kernel setting. */
 function sysctlShell(name: string): string {
-  const path = quote(`/proc/sys/${name.replaceAll('.', '/')}`);
+  const path = quote(sysctlPath(name));
   return `[ -r ${path} ] && printf '%s|%s\\n' ${quote(name)} "$(exec cat ${path})"`;
 }
 
@@ -110,7 +117,7 @@ const PLATFORM = [
 ].join('\n');
 
 /** Hosts files of pods on the host's network. Other pods do not have the host's entries. A pod can write anything into its own file, so the total size is limited. */
-const POD_HOSTS = `${textsShell('/var/lib/kubelet/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | head -c ${POD_HOSTS_LIMIT_BYTES}`;
+const POD_HOSTS = `${KUBELET_DATA_SHELL}; ${textsShell('"$kw_kubelet_data"/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | head -c ${POD_HOSTS_LIMIT_BYTES}`;
 
 /**
  * The script that answers all requests in one round trip. It prints one JSON object: the name of each section and its output in base64. It changes nothing.

@@ -18,6 +18,7 @@ import { parseUnits } from '../probes/units.ts';
 import { originalDigest } from '../image-copies.ts';
 import { parseRunningMachine } from '../machine/running-machine.ts';
 import { parseMachineState } from '../machine/machine-state.ts';
+import { parseRuntimeConfig } from '../machine/runtime-config.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
@@ -50,6 +51,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     lock: parseLock(of('lock')),
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
+    ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
     ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),
     ...(probes.ownEtcd && { ownEtcd: parseOwnEtcd(of('ownetcd')) }),

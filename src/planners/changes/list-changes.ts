@@ -20,6 +20,8 @@ import { versionChange } from './version-change.ts';
 import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
+import { NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
+import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: { readonly isRunning: boolean }): readonly Change[] {
@@ -53,11 +55,13 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
   if (board.read(undefined, presenceKey) === false)
     return [setting('kube-system/kubeadm-config', 'present', undefined, 'it is missing. kubewright, kubeadm upgrade and every join need it')];
   if (now === undefined) return [];
+  const mask = now.controllerManager?.extraArgs?.findLast(({ name }) => name === NODE_MASK_FLAG || name === 'node-cidr-mask-size')?.value;
   const compared: readonly Compared[] = [
     ['metadata.name', wide.name, now.clusterName, 'the name of a cluster never changes'],
     ['spec.endpoint', `${wide.endpoint.host}:${wide.endpoint.port}`, now.controlPlaneEndpoint, 'the endpoint of a cluster never changes'],
     ['spec.network.podCIDR', rangesOf(wide.network, 'podCIDR'), now.networking?.podSubnet, 'ranges of a running cluster cannot change'],
     ['spec.network.serviceCIDR', rangesOf(wide.network, 'serviceCIDR'), now.networking?.serviceSubnet, 'ranges of a running cluster cannot change'],
+    ['spec.network.nodePodPrefix', wide.network.nodePodPrefix ?? NODE_POD_RANGE_PREFIX, Number(mask ?? NODE_POD_RANGE_PREFIX), 'ranges of a running cluster cannot change'],
     ['spec.dns.domain', wide.network.dnsDomain, now.networking?.dnsDomain, 'the DNS domain of a running cluster cannot change, because services and certificates contain it'],
     ['spec.controlPlane.certSANs', [...wide.certSANs].sort(), [...(now.apiServer?.certSANs ?? [])].sort()],
     ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),

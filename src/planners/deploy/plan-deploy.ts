@@ -108,9 +108,9 @@ export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'
 /** Two nodes of each sort, so that one joins another. A thousand similar workers need the same probes. */
 function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   const seen = new Map<string, number>();
-  return nodes.filter(({ name, role, labels, taints, args }) => {
+  return nodes.filter(({ name, role, labels, taints, args, system }) => {
     const given = [Object.keys(labels.openFor(name)), taints.openFor(name), ...Object.values(args.openFor(name))].map(({ length }) => length > 0);
-    const sort = `${role} ${given.join(' ')}`;
+    const sort = `${role} ${given.join(' ')} ${JSON.stringify(system?.openFor(name))}`;
     const count = (seen.get(sort) ?? 0) + 1;
     seen.set(sort, count);
     return count <= 2;

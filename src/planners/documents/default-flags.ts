@@ -88,7 +88,10 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
 
 const isAmong = ({ feature }: DefaultFlag, features: Features): boolean => feature === undefined || features.has(feature);
 
-type Flags = Pick<ClusterWide, 'args' | 'podSecurity' | 'files'>;
+type Flags = Pick<ClusterWide, 'args' | 'network' | 'podSecurity' | 'files'>;
+
+/** kubeadm checks only this form of the flag against the pod range. */
+export const NODE_MASK_FLAG = constant('node-cidr-mask-size-ipv4');
 
 const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), value: constant(ADMISSION_CONFIG) };
 
@@ -97,13 +100,15 @@ const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), 
  * ones.
  */
 export function flagsWithDefaults(component: ControlPlaneComponent, wide: Flags, features: Features): readonly SharedArg[] {
-  const { args, podSecurity, files = [] } = wide;
+  const { args, network, podSecurity, files = [] } = wide;
   const ofFiles = files.flatMap(({ key, path, component: reader }) => (key === undefined || reader !== component ? [] : [{ name: constant(FILE_FLAGS[key].flag), value: path }]));
   const own: readonly SharedArg[] = [...ofFiles, ...args[component]];
   const isWanted = (flag: DefaultFlag): boolean => (flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features));
   const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
   const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
-  return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...own];
+  const { nodePodPrefix } = network;
+  const mask = component === 'controllerManager' && nodePodPrefix !== undefined ? [{ name: NODE_MASK_FLAG, value: text`${nodePodPrefix}` }] : [];
+  return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...own];
 }
 
 /** The features of the newest version of the defaults of which a cluster has all flags. It identifies clusters without a record. */

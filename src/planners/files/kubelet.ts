@@ -5,11 +5,12 @@ import type { Features } from '../../model/features.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from './patches.ts';
+import { systemOf } from '../../model/cluster.ts';
+import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 
 export const KUBELET_UNIT = 'kubelet.service';
 const UNIT_PATH = `/etc/systemd/system/${KUBELET_UNIT}`;
-const DROP_IN = `/etc/systemd/system/${KUBELET_UNIT}.d/10-kubeadm.conf`;
-const INPUTS = [KUBELET_CONFIG, KUBELET_FLAGS, UNIT_PATH, DROP_IN, '/usr/local/bin/kubelet'];
+const INPUTS = [KUBELET_CONFIG, KUBELET_FLAGS, UNIT_PATH, KUBELET_DROP_IN, '/usr/local/bin/kubelet'];
 
 /** The files that the kubelet is started with. */
 export function kubeletInputs({ proxy }: Pick<ClusterWide, 'proxy'>): readonly string[] {
@@ -38,15 +39,15 @@ type KubeletNames = Pick<DistributionFamily, 'kubeletEnvironment'>;
  * A drop-in that starts the kubelet with the files that kubeadm writes. kubeadm passes the node's name only if the host has another one at the join. A later change of the host
  * name would then cut the kubelet off from its Node object.
  */
-const kubeadmDropIn = (node: string, inputs: readonly string[], { kubeletEnvironment }: KubeletNames): string => `# Written by kubewright.
-[Service]
+const kubeadmDropIn = (node: string, inputs: readonly string[], { kubeletEnvironment }: KubeletNames, dataDir: string | undefined): string => `# Written by kubewright.
+${dataDir === undefined ? '' : `[Unit]\nRequiresMountsFor=${dataDir}\n\n`}[Service]
 Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf"
 Environment="KUBELET_CONFIG_ARGS=--config=${KUBELET_CONFIG}"
 EnvironmentFile=-${KUBELET_FLAGS}
 EnvironmentFile=-${kubeletEnvironment}
 ExecStartPre=-${RECORD_INPUTS} ${KUBELET_UNIT} ${inputs.join(' ')}
 ExecStart=
-ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node}${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;
 
 export function kubeletFiles({ node, wide }: NodeContext, names: KubeletNames, defaults: Features): readonly NodeFile[] {
@@ -54,6 +55,6 @@ export function kubeletFiles({ node, wide }: NodeContext, names: KubeletNames, d
   const mode = defaults.has('private-files') ? '600' : '644';
   return [
     { path: UNIT_PATH, mode, text: UNIT },
-    { path: DROP_IN, mode, text: kubeadmDropIn(node.name, kubeletInputs(wide), names) },
+    { path: KUBELET_DROP_IN, mode, text: kubeadmDropIn(node.name, kubeletInputs(wide), names, systemOf(node).kubeletDataDir) },
   ];
 }

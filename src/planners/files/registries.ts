@@ -2,6 +2,7 @@ import type { ClusterWide, Registry } from '../../model/cluster.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import { CONFIG_DIR } from '../../shell/remote-paths.ts';
+import { registryCaPath } from '../../facts/machine/system-files.ts';
 
 /** Directory of containerd's registry settings. containerd reads it at each pull, so it does not restart for changes. */
 export const REGISTRIES_DIR = '/etc/containerd/certs.d';
@@ -14,8 +15,14 @@ export function registryPath(name: string): string {
   return `${REGISTRIES_DIR}/${name}/hosts.toml`;
 }
 
-export function registryList(names: readonly string[]): string {
-  return [LIST_REMARK, ...names, ''].join('\n');
+const CA_MARK = '# with a CA: ';
+
+export function registryList(names: readonly string[], withCa: readonly string[] = []): string {
+  return [LIST_REMARK, ...names, ...withCa.map((name) => `${CA_MARK}${name}`), ''].join('\n');
+}
+
+export function casInList(text: string): readonly string[] {
+  return text.split('\n').flatMap((line) => (line.startsWith(CA_MARK) && !line.includes('/') ? [line.slice(CA_MARK.length)] : []));
 }
 
 export function namesInList(text: string): readonly string[] {
@@ -35,13 +42,16 @@ type Parts = readonly (string | Slot<'text'>)[];
  */
 export function hostsToml({ name, mirrors, hasLogin }: Registry, { registries }: Pick<ClusterWide, 'registries'>): Parts {
   const withLogin = new Set<string>(registries.filter((registry) => registry.hasLogin).map((registry) => registry.name));
-  return ['# Written by kubewright.\n', ...mirrors.flatMap((url) => mirrorTable(url, withLogin)), ...(hasLogin ? headerTable('header', name) : [])];
+  const withCa = new Set<string>(registries.filter(({ ca }) => ca !== undefined).map((registry) => registry.name));
+  const own = withCa.has(name) ? `ca = "${registryCaPath(name)}"\n` : '';
+  return [`# Written by kubewright.\n${own}`, ...mirrors.flatMap((url) => mirrorTable(url, withLogin, withCa)), ...(hasLogin ? headerTable('header', name) : [])];
 }
 
 /** If the URL has a path, that is the root of the API. Without `override_path`, containerd would append /v2 to it. */
-function mirrorTable(url: string, withLogin: ReadonlySet<string>): Parts {
+function mirrorTable(url: string, withLogin: ReadonlySet<string>, withCa: ReadonlySet<string>): Parts {
   const { host, pathname } = new URL(url);
-  const table = [`[host."${url}"]`, '  capabilities = ["pull", "resolve"]', ...(pathname === '/' ? [] : ['  override_path = true']), ''].join('\n');
+  const ca = withCa.has(host) ? [`  ca = "${registryCaPath(host)}"`] : [];
+  const table = [`[host."${url}"]`, '  capabilities = ["pull", "resolve"]', ...(pathname === '/' ? [] : ['  override_path = true']), ...ca, ''].join('\n');
   return [table, ...(withLogin.has(host) ? headerTable(`host."${url}".header`, host) : [])];
 }
 

@@ -6,16 +6,28 @@ import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from './patches.ts';
 import { REGISTRIES_DIR } from './registries.ts';
 import type { Features } from '../../model/features.ts';
+import { CONTAINERD_CONFIG, DROP_INS_DIR, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import type { NodeSystem } from '../../model/node-system.ts';
 
 export const CONTAINERD_UNIT = 'containerd.service';
-const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
 const UNIT_PATH = `/etc/systemd/system/${CONTAINERD_UNIT}`;
 const INPUTS = [CONTAINERD_CONFIG, UNIT_PATH, '/usr/local/bin/containerd'];
 
-/** The files that the runtime is started with. */
-export function containerdInputs({ proxy }: Pick<ClusterWide, 'proxy'>): readonly string[] {
-  return proxy === undefined ? INPUTS : [...INPUTS, proxyDropIn(CONTAINERD_UNIT)];
+/** What the cluster file says about the runtime of one node. */
+interface RuntimeChoices extends Pick<ClusterWide, 'proxy'> {
+  readonly system?: NodeSystem;
 }
+
+/** The files that the runtime is started with. Other software restarts containerd for its own drop-ins. */
+export function containerdInputs({ proxy, system }: RuntimeChoices): readonly string[] {
+  return [...INPUTS, ...(proxy === undefined ? [] : [proxyDropIn(CONTAINERD_UNIT)]), ...(system?.containerdConfig === undefined ? [] : [OWN_DROP_IN])];
+}
+
+/** containerd follows only the imports that its main file names. */
+const IMPORTS = `imports = ['${DROP_INS_DIR}/*.toml']`;
+
+/** The main file as earlier versions of kubewright wrote it. */
+export const withoutImports = (text: string): string => text.replace(`${IMPORTS}\n`, '');
 
 /** Properties of a host that decide the files of its runtime. */
 interface RuntimeTraits {
@@ -33,6 +45,7 @@ function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Featu
   return [
     '# Written by kubewright.',
     'version = 3',
+    IMPORTS,
     '',
     "[plugins.'io.containerd.cri.v1.images'.pinned_images]",
     `  sandbox = '${pauseImage}'`,
@@ -59,13 +72,15 @@ function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults
   return settings.length === 0 ? [] : [...remarks, "[plugins.'io.containerd.cri.v1.runtime']", ...settings, ''];
 }
 
-function unit(inputs: readonly string[], { platform }: RuntimeTraits): string {
+function unit(choices: RuntimeChoices, { platform }: RuntimeTraits): string {
+  const [inputs, dataDir] = [containerdInputs(choices), choices.system?.containerdDataDir];
   const openFiles = Math.min(OPEN_FILES, platform.openFilesHardLimit);
   return [
     '# Written by kubewright.',
     '[Unit]',
     'Description=containerd container runtime',
     'After=network.target dbus.service',
+    ...(dataDir === undefined ? [] : [`RequiresMountsFor=${dataDir}`]),
     '',
     '[Service]',
     'Type=notify',
@@ -88,11 +103,11 @@ function unit(inputs: readonly string[], { platform }: RuntimeTraits): string {
   ].join('\n');
 }
 
-export function runtimeFiles(pauseImage: string, wide: Pick<ClusterWide, 'proxy'>, facts: RuntimeTraits, defaults: Features): readonly NodeFile[] {
+export function runtimeFiles(pauseImage: string, choices: RuntimeChoices, facts: RuntimeTraits, defaults: Features): readonly NodeFile[] {
   return [
     // The file that it replaces may contain credentials of a registry.
     { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts, defaults), isPrivate: true },
-    { path: UNIT_PATH, mode: '644', text: unit(containerdInputs(wide), facts) },
+    { path: UNIT_PATH, mode: '644', text: unit(choices, facts) },
     { path: '/etc/crictl.yaml', mode: '644', text: `# Written by kubewright.\nruntime-endpoint: unix://${RUNTIME_SOCKET}\n` },
   ];
 }

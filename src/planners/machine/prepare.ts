@@ -14,7 +14,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { firstKeysActions } from '../rotate/adopt-encryption.ts';
 import { artifactRef, blobOf } from './artifact-refs.ts';
 import type { StepHandle } from '../board/step-handle.ts';
-import { byNode, after } from '../board/step-handle.ts';
+import { after, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { fetchOf } from './fetch-of.ts';
 import { fileOfNode } from './file-of-node.ts';
@@ -24,7 +24,7 @@ import { KUBELET_APPROVER_INPUTS, KUBELET_APPROVER_UNIT, kubeletApproverFiles } 
 import { KUBELET_UNIT, kubeletFiles } from '../files/kubelet.ts';
 import type { NodeFile } from '../files/patches.ts';
 import { patchFiles, unwantedPatches } from '../files/patches.ts';
-import { CONTAINERD_UNIT, containerdInputs, runtimeFiles } from '../files/runtime.ts';
+import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
 import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls, withLocalhost } from '../files/system.ts';
@@ -39,6 +39,10 @@ import { firewallActions } from './firewall-actions.ts';
 import { kernelActions } from './machine-actions.ts';
 import { filesInUse } from '../settings/control-plane-files.ts';
 import { ipv6Actions } from './ipv6-actions.ts';
+import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
+import { dataFolders, extraPackages, kernelSettings } from './system-actions.ts';
+import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -51,8 +55,8 @@ export interface Preparation {
 }
 
 /**
- * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster. If a changed runtime fails on one of them, it
- * restarts on no other.
+ * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster, and for workers whose runtime or kernel
+ * settings change. If such a change fails on one node, it does not reach the later ones.
  */
 export function planPrepares(planning: Planning, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
@@ -60,22 +64,54 @@ export function planPrepares(planning: Planning, contexts: readonly NodeContext[
   planning.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
   const controlPlanes = joinedControlPlanes(planning, contexts);
   const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
-  return byNode(contexts, (context) => planPrepare(planning, context, controlPlanes.includes(context) ? turns : new Turns(planning.board)));
+  const disturbed = new Set<NodeContext>();
+  const prepared = new Map<string, Preparation>();
+  for (const context of contexts) {
+    const actions = actionsOrObstacle(planning, context);
+    if (disturbsWorker(planning, context, actions)) disturbed.add(context);
+    else prepared.set(context.node.name, draftPrepare(planning, context, controlPlanes.includes(context) ? turns : new Turns(planning.board), actions));
+  }
+  const batches = new Turns(planning.board, { needs: after(...unrefused(turns.last())) });
+  batches.inBatches([...disturbed], Math.ceil(disturbed.size / BATCHES), (context, own) => prepared.set(context.node.name, planPrepare(planning, context, own)));
+  return prepared;
+}
+
+/** Containers survive a restart of containerd, so batches in a large cluster need not be as small as those of an upgrade. */
+const BATCHES = 10;
+
+type ActionsOrObstacle = readonly Planned<Action>[] | string;
+
+function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
+  const traits = traitsOf(planning, context);
+  const family = traits && familyOf(traits.platform);
+  return traits === undefined || family === undefined || isHostsFileUnseen(planning, context) ? obstacleOf(traits, family) : prepareActions(planning, context, { traits, family });
+}
+
+/** Files whose change restarts containerd or changes the kernel. */
+const DISTURBING: ReadonlySet<string> = new Set([CONTAINERD_CONFIG, OWN_DROP_IN, proxyDropIn(CONTAINERD_UNIT), OWN_MODULES, OWN_SYSCTLS]);
+
+/** Whether a worker with running containers gets other settings of its runtime or kernel. A stopped runtime is repaired at once. */
+function disturbsWorker(planning: Planning, context: NodeContext, actions: ActionsOrObstacle): boolean {
+  const { board, leftOut } = planning;
+  const hostId = hostIdOfNode(context);
+  if (typeof actions === 'string' || context.node.role !== 'worker' || leftOut.has(context.node.name) || joinStateOf(planning, context) !== 'joined') return false;
+  const disturbs = (action: Action): boolean =>
+    action.kind === 'file' || action.kind === 'absent' ? DISTURBING.has(action.path) : action.kind !== 'packages' && kindOf(action).disrupts().includes('runtime');
+  const isOpen = (action: Action): boolean => kindOf(action).progress(board.reading(hostId)) === 'absent';
+  return board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' && actions.some(({ action }) => disturbs(action) && isOpen(action));
 }
 
 /** Drafts what a host needs before kubeadm: packages, kernel settings, runtime, programs, kubelet unit, endpoint name and images. */
 export function planPrepare(planning: Planning, context: NodeContext, turns: Turns): Preparation {
+  return draftPrepare(planning, context, turns, actionsOrObstacle(planning, context));
+}
+
+function draftPrepare(planning: Planning, context: NodeContext, turns: Turns, actions: ActionsOrObstacle): Preparation {
   const { board } = planning;
   const { name } = context.node;
   const hostId = hostIdOfNode(context);
   const [prepareId, imagesId] = [`${name}/prepare`, `${name}/images`];
-  const traits = traitsOf(planning, context);
-  const family = traits && familyOf(traits.platform);
-  if (traits === undefined || family === undefined || isHostsFileUnseen(planning, context)) {
-    const why = obstacleOf(traits, family);
-    return { machine: turns.refuse(prepareId, hostId, why), images: board.refuse(imagesId, hostId, why) };
-  }
-  const actions = prepareActions(planning, context, { traits, family });
+  if (typeof actions === 'string') return { machine: turns.refuse(prepareId, hostId, actions), images: board.refuse(imagesId, hostId, actions) };
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
   const leftOut = planning.leftOut.get(name);
   const machine =
@@ -114,6 +150,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   return [
     ...leftoverActions(planning, context),
     packagesGoal(planning, context, machine),
+    ...extraPackages(context, family),
     ...kernelActions(planning, context, traits),
     // Members get their rules in a step before all joins.
     ...(joinStateOf(planning, context) === 'joined' ? [] : firewallActions(planning, context)),
@@ -122,11 +159,13 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
     ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
     ...ipv6Actions(planning, context, traits),
+    ...kernelSettings(planning, context, traits),
+    ...dataFolders(planning, context),
     ...programActions(planning, context, isRuntimeKept),
     ...(isRuntimeKept ? [] : runtimeSettings(planning, context, traits)),
     proxyGoal(planning, context, CONTAINERD_UNIT),
     ...registryActions(planning, context),
-    ...(isRuntimeKept ? [] : [runningRuntime(planning)]),
+    ...(isRuntimeKept ? [] : [runningRuntime(planning, context)]),
     ...kubeletFiles(context, family, planning.defaults).map(file),
     proxyGoal(planning, context, KUBELET_UNIT),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
@@ -234,19 +273,11 @@ function keepsRuntime(planning: Planning, context: NodeContext): boolean {
 /** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
 export function runtimeActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   const traits = traitsOf(planning, context);
-  return traits === undefined ? [] : [...runtimePrograms(planning, context), ...runtimeSettings(planning, context, traits), runningRuntime(planning)];
+  return traits === undefined ? [] : [...runtimePrograms(planning, context), ...runtimeSettings(planning, context, traits), runningRuntime(planning, context)];
 }
 
 function runtimePrograms(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   return [...programsOf(planning.parts.runtime).map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
-}
-
-function runtimeSettings(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
-  return runtimeFiles(planning.release.images.pause, planning.wide, traits, planning.defaults).map((wanted) => goal(fileOfNode(planning, context, wanted)));
-}
-
-function runningRuntime(planning: Planning): Planned<Action> {
-  return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs: containerdInputs(planning.wide), onChange: 'restart' });
 }
 
 /** The kubelet, and the kubectl of the same version. */

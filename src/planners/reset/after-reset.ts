@@ -4,6 +4,7 @@ import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts
 import { unknown } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { HOSTS_FILE, withoutEndpoint } from '../files/system.ts';
+import { runtimeRootOf } from '../../facts/machine/runtime-config.ts';
 
 /** The changes that a reset undoes, and the ledger from which it was planned. */
 interface Undone {
@@ -40,7 +41,7 @@ export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Un
     kubeconfigs: left(host.kubeconfigs),
     podHosts: {},
     processes: [],
-    ...(isGone(RUNTIME_DATA) && { images: unknown('no container runtime') }),
+    ...(isGone(runtimeRootOf(host) ?? RUNTIME_DATA) && { images: unknown('no container runtime') }),
     ...(isGone(ETCD_DATA) && { hasEtcdData: false }),
     ...(host.preflight !== undefined && { preflight: { ...host.preflight, links: host.preflight.links.filter(({ name }) => !linksOf(ledger).includes(name)) } }),
   };

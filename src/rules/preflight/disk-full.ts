@@ -1,5 +1,6 @@
 import type { PlaceFact } from '../../facts/preflight/preflight-facts.ts';
 import { defineMachineRule } from './preflight-rule.ts';
+import { DATA_DIRS } from '../../model/node-system.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const GIBIBYTE = 1024 * MEBIBYTE;
@@ -29,7 +30,8 @@ export const diskFull = defineMachineRule({
   judgeMachine: ({ node, preflight: { places, isPrepared } }) => {
     // An earlier run has already used a part of this space.
     if (isPrepared) return [];
-    const needed = neededOn(places, NEEDED[node.role]);
+    const moved = { ...(node.system?.containerdDataDir !== undefined && { [DATA_DIRS.containerd]: 0 }), ...(node.system?.kubeletDataDir !== undefined && { [DATA_DIRS.kubelet]: 0 }) };
+    const needed = neededOn(places, { ...NEEDED[node.role], ...moved });
     return places.flatMap(({ path, availableBytes }) => {
       const bytes = needed.get(path) ?? 0;
       return availableBytes >= bytes ? [] : [`${path} has ${Math.floor(availableBytes / MEBIBYTE)} MiB free, and ${bytes / MEBIBYTE} MiB are needed`];

@@ -15,6 +15,7 @@ import { harmlessUpgrades, unseenUpgrades, upgradeCases } from '../testing/prefl
 import type { PreflightInput } from './preflight-input.ts';
 import { preflightFindings, preflightProbes, preflightRules } from './preflight-rules.ts';
 import { ipv6Cases } from '../testing/preflight-ipv6-cases.ts';
+import { systemPreflightCases } from '../testing/system-cases.ts';
 
 const nothing = { findings: [], unknown: [] };
 
@@ -53,7 +54,7 @@ it("packages that a machine lacks are nobody's complaint where an archive for it
 });
 
 describe('one wrong thing', () => {
-  it.each([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases])('%s', (...[, input, code, severity, node, evidence]) => {
+  it.each([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases])('%s', (...[, input, code, severity, node, evidence]) => {
     const { findings, unknown: unseen } = preflightFindings(input);
     expect(unseen).toEqual([]);
     expect(findings.map((finding) => [finding.code, finding.severity, finding.node])).toEqual([[code, severity, node]]);
@@ -61,7 +62,7 @@ describe('one wrong thing', () => {
   });
 
   it('is known for every rule', () => {
-    const fired = new Set([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases].map(([, , code]) => code)).add('cluster-unhealthy');
+    const fired = new Set([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases].map(([, , code]) => code)).add('cluster-unhealthy');
     expect(preflightRules.map(({ code }) => code).filter((code) => !fired.has(code))).toEqual([]);
   });
 

@@ -68,6 +68,10 @@ import { twinSshHostKey } from './twin-ssh-host-key.ts';
 import { cloudSetupEnabled } from './cloud-setup-enabled.ts';
 import { runtimeReplaced } from './runtime-replaced.ts';
 import { ipv6Unfit } from './ipv6-unfit.ts';
+import { dataFolderChanged } from './data-folder-changed.ts';
+import { kernelSettingUnfit } from './kernel-setting-unfit.ts';
+import { runtimeDropped } from './runtime-dropped.ts';
+import { dataFolderProbes } from '../evidence/data-folders.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -100,6 +104,9 @@ export const preflightRules: readonly PreflightRule[] = [
   cniConfigFirst,
   programsInTheWay,
   runtimeReplaced,
+  runtimeDropped,
+  dataFolderChanged,
+  kernelSettingUnfit,
   programShadowed,
   servicesLeft,
   unitOverridden,
@@ -143,6 +150,7 @@ export function preflightFindings(input: PreflightInput): RuleResult {
 export const preflightProbes = [
   ...joinProbes,
   { probe: 'preflight' },
+  ...dataFolderProbes,
   { probe: 'file', path: '/etc/hosts', text: true },
   ...[...CLOUD_HOSTS_TEMPLATES, ...KUBELET_STATE_FILES].map((path) => ({ probe: 'file', path, text: false }) as const),
 ] as const satisfies readonly ProbeRequest[];

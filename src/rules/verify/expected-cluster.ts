@@ -3,6 +3,7 @@ import type { Cluster, Role } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { hasOwnDnsAddress } from '../../model/dns.ts';
 import type { DnsSettings } from '../../model/dns.ts';
+import type { NodeSystem } from '../../model/node-system.ts';
 
 /** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
 export interface ExpectedNode {
@@ -12,6 +13,7 @@ export interface ExpectedNode {
   readonly ipv6Address?: string;
   /** From the node's labels in the cluster file. */
   readonly zone?: string;
+  readonly system?: NodeSystem;
 }
 
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
@@ -31,17 +33,21 @@ export interface ExpectedCluster {
   readonly exposesMetrics?: true;
   /** Absent if the user runs the DNS servers, or if the file has no settings for CoreDNS. */
   readonly dns?: { readonly address: string; readonly settings: DnsSettings };
+  /** By the name of the registry. Absent if there are none. */
+  readonly registryCas?: Readonly<Record<string, string>>;
 }
 
 export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
+  const cas = wide.registries.flatMap(({ name, ca }) => (ca === undefined ? [] : [[name, ca] as const]));
   return {
     name: wide.name,
     endpoint: { host: wide.endpoint.host, port: wide.endpoint.port },
-    nodes: nodes.map(({ name, role, address, ipv6Address, labels }) => {
+    nodes: nodes.map(({ name, role, address, ipv6Address, labels, system }) => {
       const zone = labels.openFor(name)[ZONE_LABEL];
-      return { name, role, address: address.openFor(name), ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }), ...(zone !== undefined && { zone }) };
+      return { name, role, address: address.openFor(name), ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }), ...(zone !== undefined && { zone }), ...(system !== undefined && { system: system.openFor(name) }) };
     }),
     ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) && wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
+    ...(cas.length > 0 && { registryCas: Object.fromEntries(cas) }),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
     ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),

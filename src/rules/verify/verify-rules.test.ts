@@ -11,8 +11,9 @@ import { podViewCases } from '../testing/pod-view-cases.ts';
 import type { VerifyInput } from './verify-input.ts';
 import { identityFindings, identityProbes, identityRules, verifyFindings, verifyProbes, verifyRules } from './verify-rules.ts';
 import { settingCases } from '../testing/setting-cases.ts';
+import { systemCases } from '../testing/system-cases.ts';
 
-const cases = [...identityCases, ...clusterCases, ...podViewCases, ...settingCases];
+const cases = [...identityCases, ...clusterCases, ...podViewCases, ...settingCases, ...systemCases];
 const healthyKubeProxy = { annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] };
 const nothing = { findings: [], unknown: [] };
 const lost = unknown('nobody answered');

@@ -43,6 +43,7 @@ import { servingCertificates } from './serving-certificates.ts';
 import { sharedConfig } from './shared-config.ts';
 import { superAdmin } from './super-admin.ts';
 import type { IdentityInput, VerifyInput, VerifyRule, VerifyTarget } from './verify-input.ts';
+import { nodeSettings } from './node-settings.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -68,6 +69,7 @@ export const verifyRules: readonly VerifyRule[] = [
   serviceStopped,
   nodePressure,
   nodeCordoned,
+  nodeSettings,
   nodeSet,
   nodeReady,
   ...identityRules,

@@ -1,0 +1,63 @@
+import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { known } from '../../plan/fact.ts';
+import type { TextRef } from '../../plan/plan.ts';
+import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
+import { command } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
+import type { Kind } from '../kind.ts';
+import { inputWords } from '../kind.ts';
+import { withHost } from '../predict.ts';
+import type { UnitAction } from './unit.ts';
+import { unitKind } from './unit.ts';
+
+/** containerd runs with its current files, and serves Kubernetes. It also starts if that part of it fails, so a restart alone proves nothing. */
+export interface RuntimeRestartedAction {
+  readonly kind: 'runtime-restarted';
+  readonly inputs: readonly string[];
+  /** kubewright's drop-in before this step. It comes back if containerd does not work. Absent if the step does not change it. */
+  readonly before?: TextRef | 'absent';
+  /** containerd gets another data folder, which has no images. */
+  readonly isEmptied?: true;
+}
+
+const UNIT = NODE_SERVICES.containerd;
+const SERVING_SECONDS = 20;
+
+const asUnit = ({ inputs }: RuntimeRestartedAction): UnitAction => ({ kind: 'unit', unit: UNIT, want: 'running', inputs, onChange: 'restart' });
+
+/** crictl may come later. A plugin that failed is listed with `error`, and one that is disabled is not listed. */
+const SERVES = `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | grep -Eq '^io\\.containerd\\.grpc\\.v1 +cri +[^ ]+ +ok'; }`;
+
+function putBack({ before }: RuntimeRestartedAction): string {
+  if (before === undefined) return ':';
+  const restore = before === 'absent' ? command('rm', '-f', OWN_DROP_IN) : `cat ${inputWords([before])} > "$KW_IN/new"; ${command('kw_put', OWN_DROP_IN, '644', 'root:root')}`;
+  return `${restore}; echo 'the node has its earlier settings of containerd back'`;
+}
+
+export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
+  words: () => `restart ${UNIT}, and wait until it serves`,
+  details: (action) => unitKind.details(asUnit(action)),
+  disrupts: () => ['runtime'],
+  lasts: () => ({ usualSeconds: 2 }),
+  probes: (action) => unitKind.probes(asUnit(action)),
+  progress: (action, reading) => unitKind.progress(asUnit(action), reading),
+  script: (action) => ({
+    shell: [
+      SERVES,
+      `put_back() { ${putBack(action)}; }`,
+      `said=$(containerd config dump 2>&1 > /dev/null) || { printf '%s\\n' "$said" | tail -n 5; put_back; echo 'containerd rejects its settings, so it was not restarted'; exit 1; }`,
+      unitKind.script({ ...asUnit(action), want: 'enabled' }).shell,
+      `${command('systemctl', 'restart', UNIT)} && kw_until ${SERVING_SECONDS} 'containerd serves Kubernetes' serves && exit 0`,
+      `journalctl -u ${UNIT} --no-pager -o cat -n 300 | grep -E 'failed to load plugin|^containerd: ' | tail -n 5`,
+      'put_back',
+      ...(action.before === undefined ? [] : [`${command('systemctl', 'restart', UNIT)} || :`]),
+      `echo 'containerd does not serve Kubernetes with the new settings'; exit 1`,
+    ].join('\n'),
+    inputs: typeof action.before === 'object' ? [action.before] : [],
+  }),
+  predict: (action, view) => {
+    const started = unitKind.predict(asUnit(action), view);
+    return action.isEmptied === true ? withHost(started, () => ({ images: known({}) })) : started;
+  },
+};

@@ -1,0 +1,66 @@
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { NodeSystem } from '../../model/node-system.ts';
+import { systemOn, sysctlValue } from '../../model/node-system.ts';
+import { sha256 } from '../../util/sha256.ts';
+import { registryCaPath } from '../../facts/machine/system-files.ts';
+import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
+import { complainOf, defineRule } from '../rule.ts';
+import type { ExpectedCluster } from './expected-cluster.ts';
+import { onHost } from './identity-rule.ts';
+import type { VerifyInput, VerifyRule } from './verify-input.ts';
+
+/** The probes of this rule follow from the cluster file. */
+export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster): readonly ProbeRequest[] {
+  const systems = [...new Set(nodes.flatMap(({ system }) => system ?? []))];
+  return [
+    ...Object.keys(registryCas).map((name) => ({ probe: 'file', path: registryCaPath(name), text: false }) as const),
+    ...systems.flatMap(({ packages, modules, sysctls }): readonly ProbeRequest[] => [
+      ...packages.map((name) => ({ probe: 'package', name }) as const),
+      ...modules.map((name) => ({ probe: 'module', name }) as const),
+      ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
+      ...dataFolderProbes,
+    ]),
+  ];
+}
+
+function differences(system: NodeSystem, host: HostFacts): readonly string[] {
+  const { packages, modules, sysctls, containerdConfig } = systemOn(system, host.platform);
+  const runtime = host.units[NODE_SERVICES.containerd];
+  const isStale = containerdConfig !== undefined && runtime?.active === 'active' && runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
+  return [
+    ...packages.flatMap((name) => (host.packages[name] === undefined ? [`package ${name} is not installed`] : [])),
+    ...modules.flatMap((name) => (host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`])),
+    ...Object.entries(sysctls).flatMap(([name, wanted]) => {
+      const found = sysctlValue(host.sysctls[name] ?? 'missing');
+      return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
+    }),
+    ...(isStale ? ['containerd was started with other settings than those of the cluster file'] : []),
+    ...otherDataFolders(system, host),
+  ];
+}
+
+function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {
+  return Object.entries(registryCas).flatMap(([name, ca]) => {
+    const file = files[registryCaPath(name)];
+    return file?.type === 'file' && file.sha256 === sha256(ca) ? [] : [`it does not have the CA of the registry ${name}`];
+  });
+}
+
+export const nodeSettings: VerifyRule = defineRule({
+  code: 'node-settings',
+  severity: 'warning',
+  title: 'the node differs from its settings in the cluster file',
+  why: 'pods that rely on a package, a kernel setting, a runtime or a registry fail on this node',
+  fix: 'run kubewright apply. If the difference comes back, find the program that changes it, such as tuned',
+  judge: (input: VerifyInput) =>
+    input.expected.nodes
+      .filter(({ system }) => system !== undefined || input.expected.registryCas !== undefined)
+      .flatMap((node) =>
+        onHost(node, input, 'its settings', (host) =>
+          complainOf([...(node.system === undefined ? [] : differences(node.system, host)), ...missingCas(input.expected, host)], { node: node.name }),
+        ),
+      ),
+});

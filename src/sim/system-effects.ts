@@ -1,0 +1,31 @@
+import type { ActionByKind, ActionKind } from '../actions/action.ts';
+import { OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
+import { sysctlPath } from '../model/node-system.ts';
+import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
+import { noteChange, noteDirectory } from './sim-ledger.ts';
+import { ScriptFailed, textOf } from './work.ts';
+import type { Effect } from './work.ts';
+
+/** Effects of the settings of a node's system. */
+export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
+  'data-folder': ({ path }, { machine }) => {
+    noteDirectory(machine, path.slice(0, path.lastIndexOf('/')));
+    noteChange(machine, { path, what: 'tree' });
+    machine.makeDirectory(path);
+  },
+  'runtime-restarted': async ({ before }, work) => {
+    const { machine, world } = work;
+    noteChange(machine, { path: CONTAINERD_UNIT, what: 'unit' });
+    machine.enable(CONTAINERD_UNIT);
+    await work.pause();
+    const obstacle = world.obstacleTo(machine.text(OWN_DROP_IN));
+    if (obstacle !== undefined && before === 'absent') machine.remove(OWN_DROP_IN);
+    if (obstacle !== undefined && typeof before === 'object') machine.write(OWN_DROP_IN, textOf([before], work), { mode: '644' });
+    machine.start(CONTAINERD_UNIT);
+    if (obstacle !== undefined) throw new ScriptFailed(obstacle);
+  },
+  'sysctl-restored': ({ name }, { machine }) => {
+    const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
+    if (line?.existed === true) machine.set({ [name]: line.was });
+  },
+};
