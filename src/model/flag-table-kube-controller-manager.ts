@@ -17,14 +17,10 @@ export const kubeControllerManagerFlags: FlagRules = {
     ...node('a directory that depends on the operating system. With a read-only /usr, the default cannot be created', 'remove it: the pod gets no files of the machine'),
     names: 'file',
   },
-  ...each(managed('the pod range and its parts are the network of the cluster', 'write the range as spec.network.podCIDR, and the size of its parts as spec.network.nodePodPrefix'), [
-    'allocate-node-cidrs',
-    'cidr-allocator-type',
-    'cluster-cidr',
-    'node-cidr-mask-size',
-    'node-cidr-mask-size-ipv4',
-    'node-cidr-mask-size-ipv6',
-  ]),
+  ...each(
+    managed('the pod range and its parts are the network of the cluster', 'write the range as spec.network.podCIDR, and the size of its parts as spec.network.nodePodPrefix'),
+    ['allocate-node-cidrs', 'cidr-allocator-type', 'cluster-cidr', 'node-cidr-mask-size', 'node-cidr-mask-size-ipv4', 'node-cidr-mask-size-ipv6'],
+  ),
   'service-cluster-ip-range': managed('the range of services is part of the network', 'write it as spec.network.serviceCIDR'),
   'cluster-name': managed('it is the name of the cluster', 'write it as metadata.name'),
   controllers: managed('kubeadm lists the bootstrap signer and the token cleaner here, which the joins of nodes need'),

@@ -8,7 +8,7 @@ import { CONTAINERD_UNIT, withoutImports } from '../planners/files/runtime.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
 import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
 import { applyOn, loadedOf, planOn, resetOn } from './deployment.ts';
-import { growWorld } from './grow-world.ts';
+import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { goOn } from './testing/go-on.ts';
 
@@ -30,7 +30,7 @@ function bareWorld(): SimWorld {
 }
 
 let deployed: SimWorld;
-const running = (): SimWorld => growWorld(deployed, plain.cluster);
+const running = (): SimWorld => copyWorld(deployed, plain.cluster);
 beforeAll(async () => {
   deployed = bareWorld();
   await applyOn(deployed, plain);
@@ -92,7 +92,9 @@ it('fixes data folders and the size of pod ranges when the cluster is created, a
   expect(await goOn(world, fileWith(spec))).toEqual([]);
   expect(world.machine('cp-1').command('kube-controller-manager')).toContain('--node-cidr-mask-size-ipv4=25');
   for (const other of [spec.replace('/data/containerd', '/var/lib/containerd'), spec.replace('/data/kubelet', '/data/other')])
-    await expect(planOn(world, fileWith(other))).rejects.toMatchObject({ answer: { findings: expect.arrayContaining([expect.objectContaining({ code: 'data-folder-changed' })]) } });
+    await expect(planOn(world, fileWith(other))).rejects.toMatchObject({
+      answer: { findings: expect.arrayContaining([expect.objectContaining({ code: 'data-folder-changed' })]) },
+    });
   await expect(planOn(world, fileWith(spec.replace('25', '24')))).rejects.toMatchObject({ details: [expect.stringContaining('spec.network.nodePodPrefix')] });
   world.machine('w-1').write('/data/kubelet/pods/a', 'a');
   await resetOn(world, fileWith(spec));

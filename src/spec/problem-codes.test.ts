@@ -200,7 +200,13 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     flags('distributed-tracing-address: ¦"10.0.0.21:4317"', 'etcd'),
   ],
 
-  'field-unknown': [spec('pools: { a: { kubelet: { config: { ¦maxPod: 5 } } } }'), kubelet('¦maxPod: 200'), kubelet('¦constructor: 1'), nodeKubelet('¦maxPod: 200'), kubeProxy('iptables: { ¦masqueradeAl: true }')],
+  'field-unknown': [
+    spec('pools: { a: { kubelet: { config: { ¦maxPod: 5 } } } }'),
+    kubelet('¦maxPod: 200'),
+    kubelet('¦constructor: 1'),
+    nodeKubelet('¦maxPod: 200'),
+    kubeProxy('iptables: { ¦masqueradeAl: true }'),
+  ],
   'field-type': [
     kubelet('maxPods: ¦"200"'),
     kubelet('evictionHard: ¦{ memory.available: 100 }'),

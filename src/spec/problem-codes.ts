@@ -120,7 +120,11 @@ export const problemCodes = {
   ),
   'containerd-config-managed': error('the settings of containerd contain one that kubewright sets', 'the node relies on its value', 'remove it'),
   'data-dir-invalid': form('is not a plain absolute path', 'unit files and the table of mounts contain it', 'letters, digits, "_", "." and "-", like /data/containerd'),
-  'data-dir-taken': error('a data folder overlaps a folder with another purpose', 'the program deletes files there, and reset empties it', 'a folder of its own, like /data/containerd'),
+  'data-dir-taken': error(
+    'a data folder overlaps a folder with another purpose',
+    'the program deletes files there, and reset empties it',
+    'a folder of its own, like /data/containerd',
+  ),
   'ca-invalid': form('contains no readable certificate', 'containerd would pull nothing from the registry', 'the lines from BEGIN CERTIFICATE to END CERTIFICATE, below ca: |'),
 
   'no-control-plane': error('no node has the role control-plane', 'every cluster needs a control plane', 'give at least one node role: control-plane'),

@@ -52,7 +52,9 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const absolute = absolutePath(located.file, home);
   const ssh = resolveSsh(spec.ssh, absolute);
   const systemOf = systemResolver(spec);
-  const nodes = spec.nodes.map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) })).sort((a, b) => compareStrings(a.name, b.name));
+  const nodes = spec.nodes
+    .map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }))
+    .sort((a, b) => compareStrings(a.name, b.name));
   return {
     wide: resolveWide(withExposedMetrics(file), located),
     ssh,

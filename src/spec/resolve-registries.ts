@@ -10,7 +10,12 @@ type Entries = Readonly<Record<string, RegistryEntry>>;
 export function resolveRegistries(entries: Entries): readonly Registry[] {
   return Object.entries(entries)
     .sort(([a], [b]) => compareStrings(a, b))
-    .map(([name, { mirrors, credentials, ca }]) => ({ name: clusterScoped(name), mirrors: mirrors.map((mirror) => clusterScoped(mirror)), hasLogin: credentials !== undefined, ...(ca !== undefined && { ca: clusterScoped(certificatesIn(ca) ?? '') }) }));
+    .map(([name, { mirrors, credentials, ca }]) => ({
+      name: clusterScoped(name),
+      mirrors: mirrors.map((mirror) => clusterScoped(mirror)),
+      hasLogin: credentials !== undefined,
+      ...(ca !== undefined && { ca: clusterScoped(certificatesIn(ca) ?? '') }),
+    }));
 }
 
 /** Logins by name of the registry, with absolute paths. The file must be valid. */

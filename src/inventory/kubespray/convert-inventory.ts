@@ -14,6 +14,7 @@ import { leftOutOf } from './left-out.ts';
 import { Machine } from './machine.ts';
 import type { WrittenDraft } from './write-draft.ts';
 import { writeDraft } from './write-draft.ts';
+import { draftSystem } from './draft-system.ts';
 
 export interface Imported extends WrittenDraft {
   readonly nodeCount: number;
@@ -46,6 +47,7 @@ export function convertInventory(inventory: Inventory, files: VariableFiles, { p
   draftNodes(draft, nodes);
   draftSsh(draft, nodes, bastion);
   draftComponents(draft, nodes, first, etcd);
+  draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
   const effective = new Set([...nodes.flatMap((node) => node.effective()), ...etcd.effective().filter(({ name }) => name.startsWith('etcd_'))]);
   return {

@@ -23,11 +23,11 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'kubewright always runs kube-proxy, in the mode iptables'],
   [/^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/, 'nodes of kubewright reach the API through a local proxy, not through a load balancer'],
   [/^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/, 'kubewright has no settings for network plugins'],
-  [/^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/, 'kubewright installs containerd with its own settings'],
   [
     /dns|^searchdomains$|^ndots$|^resolvconf_mode$/,
     'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
   ],
+  [/^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/, 'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd'],
   [
     /^(ingress_|metallb_|dashboard_|cert_manager_|argocd_|local_(path|volume)_provisioner_|registry_|gateway_api_|node_feature_discovery_|krew_)|_csi_/,
     'kubewright does not install this add-on',

@@ -7,7 +7,11 @@ import { KUBELET_DROP_IN, kubeletDataIn } from '../../shell/data-folders.ts';
 
 const RUNTIME_UNIT = '/etc/systemd/system/containerd.service';
 
-export const dataFolderProbes = [{ probe: 'runtime' }, { probe: 'file', path: RUNTIME_UNIT, text: true }, { probe: 'file', path: KUBELET_DROP_IN, text: true }] as const satisfies readonly ProbeRequest[];
+export const dataFolderProbes = [
+  { probe: 'runtime' },
+  { probe: 'file', path: RUNTIME_UNIT, text: true },
+  { probe: 'file', path: KUBELET_DROP_IN, text: true },
+] as const satisfies readonly ProbeRequest[];
 
 /** Data folders that differ from the cluster file. If the file names none, a folder in other software's files is accepted, because kubewright leaves these as they are. */
 export function otherDataFolders({ containerdDataDir, kubeletDataDir }: NodeSystem, host: HostFacts): readonly string[] {

@@ -30,7 +30,10 @@ export const diskFull = defineMachineRule({
   judgeMachine: ({ node, preflight: { places, isPrepared } }) => {
     // An earlier run has already used a part of this space.
     if (isPrepared) return [];
-    const moved = { ...(node.system?.containerdDataDir !== undefined && { [DATA_DIRS.containerd]: 0 }), ...(node.system?.kubeletDataDir !== undefined && { [DATA_DIRS.kubelet]: 0 }) };
+    const moved = {
+      ...(node.system?.containerdDataDir !== undefined && { [DATA_DIRS.containerd]: 0 }),
+      ...(node.system?.kubeletDataDir !== undefined && { [DATA_DIRS.kubelet]: 0 }),
+    };
     const needed = neededOn(places, { ...NEEDED[node.role], ...moved });
     return places.flatMap(({ path, availableBytes }) => {
       const bytes = needed.get(path) ?? 0;

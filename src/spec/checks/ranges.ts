@@ -116,5 +116,7 @@ export const checkMaxPods: Check = (file) =>
       return [{ code: 'max-pods-over-range', path: ['spec', 'network', 'nodePodPrefix'], message, fix: `write spec.kubelet.config.maxPods: ${podsPerNode(file)}` } as const];
     }
     if (typeof maxPods !== 'number' || maxPods <= podsPerNode(file)) return [];
-    return [{ code: 'max-pods-over-range', path: [...under, 'maxPods'], message: `maxPods ${maxPods} is above the ${podsPerNode(file)} addresses that a node has for pods` } as const];
+    return [
+      { code: 'max-pods-over-range', path: [...under, 'maxPods'], message: `maxPods ${maxPods} is above the ${podsPerNode(file)} addresses that a node has for pods` } as const,
+    ];
   });

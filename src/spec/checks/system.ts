@@ -79,7 +79,24 @@ function configFindings({ containerd, under }: Level): readonly SpecFinding[] {
 
 const PROGRAMS = ['containerd', 'kubelet'] as const;
 /** The system's own files, memory that a reboot empties, and the other data of a node. */
-const TAKEN = ['/bin', '/boot', '/dev', '/etc', '/lib', '/proc', '/run', '/sbin', '/sys', '/tmp', '/usr', '/var/run', '/var/log', '/var/lib/etcd', '/var/lib/kubewright', '/opt/cni'];
+const TAKEN = [
+  '/bin',
+  '/boot',
+  '/dev',
+  '/etc',
+  '/lib',
+  '/proc',
+  '/run',
+  '/sbin',
+  '/sys',
+  '/tmp',
+  '/usr',
+  '/var/run',
+  '/var/log',
+  '/var/lib/etcd',
+  '/var/lib/kubewright',
+  '/opt/cni',
+];
 /** `reset` empties a data folder that was empty before. */
 const SHARED = ['/home', '/media', '/mnt', '/opt', '/root', '/srv'];
 
