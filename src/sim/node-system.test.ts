@@ -30,7 +30,12 @@ function bareWorld(): SimWorld {
 }
 
 let deployed: SimWorld;
-const running = (): SimWorld => copyWorld(deployed, plain.cluster);
+function running(): SimWorld {
+  const world = copyWorld(deployed, plain.cluster);
+  world.deeds.push(...deployed.deeds);
+  return world;
+}
+
 beforeAll(async () => {
   deployed = bareWorld();
   await applyOn(deployed, plain);

@@ -174,6 +174,29 @@ describe('import', () => {
       expect(report).toContain(part);
   });
 
+  it('carries over kernel settings, runtimes and data folders', async () => {
+    const { spec, report } = await imported({
+      'hosts.ini': HOSTS,
+      'group_vars/all.yml': [
+        'additional_sysctl: [{ name: vm.max_map_count, value: 262144 }, { name: vm.overcommit_memory, value: 2 }]',
+        'containerd_storage_dir: /data/containerd',
+        'containerd_extra_runtime_args: { device_ownership_from_security_context: true }',
+        'kube_network_node_prefix: 25',
+      ].join('\n'),
+      'host_vars/w-1.yml': [
+        'containerd_additional_runtimes: [{ name: nvidia, type: io.containerd.runc.v2, engine: "", options: { BinaryName: /usr/bin/nvidia, Root: "", SystemdCgroup: "true" } }]',
+        'kubelet_custom_flags: [--root-dir=/data/kubelet, --v=4]',
+      ].join('\n'),
+    });
+    expect(spec?.['os']).toEqual({ sysctls: { 'vm.max_map_count': 262_144 } });
+    expect(spec).toMatchObject({
+      network: { nodePodPrefix: 25 },
+      containerd: { dataDir: '/data/containerd', config: expect.stringContaining('"device_ownership_from_security_context" = true') },
+      nodes: [{}, { kubelet: { dataDir: '/data/kubelet' }, containerd: { runtimes: { nvidia: { options: { BinaryName: '/usr/bin/nvidia', SystemdCgroup: true } } } } }],
+    });
+    for (const part of ['additional_sysctl (vm.overcommit_memory)', 'kubelet_custom_flags (item 2)']) expect(report).toContain(part);
+  });
+
   it.each([
     ['[bastion]\ngate ansible_host=198.51.100.1 ansible_port=2200 ansible_user=guard', 'guard@198.51.100.1:2200'],
     ['ansible_ssh_common_args=-J ops@gate', 'ops@gate'],

@@ -34,7 +34,7 @@ function look(section: string): { readonly answer: string; readonly lines: reado
     .replaceAll('/proc/[0-9]*', `${root}/proc/[0-9]*`)
     .replaceAll('/proc/1/', `${root}/proc/1/`)
     .replaceAll('#/proc/', `#${root}/proc/`)
-    .replaceAll('/var/lib/kubelet/pods', `${root}/pods`);
+    .replaceAll('/var/lib/kubelet', root);
   const answer = execFileSync('sh', ['-c', script], { encoding: 'utf8', maxBuffer: 2 ** 30 });
   return { answer, lines: (sectionsOf(answer).get(section) ?? '').split('\n').filter((line) => line !== '') };
 }

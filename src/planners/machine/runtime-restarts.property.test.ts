@@ -74,15 +74,15 @@ describe('changed runtimes of a running cluster', () => {
     );
   });
 
-  it('wait for nobody on workers, and hold no machine up that is only to join', () => {
+  it('restart on workers after the control planes and in batches, and hold no machine up that is only to join', () => {
     const cluster = clusters.get(3)!;
     const running = neverJoined(runningSnapshot(cluster), cluster, 'cp-3');
     const steps = prepareSteps(cluster, ['cp-1', 'w-1', 'w-2'], running);
     expect(steps.map((step) => [step.id, needsOf(step), step.gates.length])).toEqual([
       ['cp-1/prepare', [], 1],
       ['cp-3/prepare', [], 0],
-      ['w-1/prepare', [], 0],
-      ['w-2/prepare', [], 0],
+      ['w-1/prepare', ['cp-1/prepare'], 0],
+      ['w-2/prepare', ['w-1/prepare'], 0],
     ]);
   });
 

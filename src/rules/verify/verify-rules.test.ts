@@ -71,7 +71,7 @@ describe('one broken thing', () => {
 describe('what could not be seen', () => {
   const blind: VerifyInput = {
     ...healthyInput,
-    expected: { ...healthyExpected, isSchedulable: true, exposesMetrics: true },
+    expected: { ...healthyExpected, registryCas: { 'r.example.com': 'ca' }, isSchedulable: true, exposesMetrics: true },
     snapshot: { hosts: {}, cluster: lost },
     reach: {},
     podView: lost,
