@@ -3,6 +3,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { ScriptSection } from '../section-script.ts';
+import { AVAILABLE, METRICS_API } from './sickness.ts';
 
 /** How long a control plane may wait for results from all nodes. */
 export interface PodViewPatience {
@@ -79,6 +80,9 @@ until all_ready; do
 done`;
 }
 
+/** The API of a metrics-server that has just become ready answers within these. */
+const LOOKS_AT_DEAD_API = 10;
+
 /**
  * Waits until metrics-server has metrics of `nodes` nodes, or of all that are not silent, and prints them. Metrics exist after two scrapes of a new node, 15 s apart (metrics-server). With a
  * silent node, the wait ends when the pods have answered, because metrics-server may have run there.
@@ -90,6 +94,7 @@ while :; do
   out=$(${kubectl(timeFlag('--request-timeout', 5), 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
   [ -s "$d/silent" ] && [ -e "$d/asked.exit" ] && break
+  [ "$code" -ne 0 ] && [ "$n" -ge ${limit(LOOKS_AT_DEAD_API)} ] && [ "$(${kubectl('get', 'apiservice', METRICS_API, '--output', `jsonpath={${AVAILABLE}.status}`)} 2>&1)" != True ] && break
   n=$((n + 1)); [ "$n" -lt "$most" ] || break
   sleep 1
 done

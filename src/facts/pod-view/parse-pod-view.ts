@@ -5,6 +5,7 @@ import { countDnsAnswers } from './dns-query.ts';
 import type { PodAnswer, PodViewFacts, PodQuestion, MetricsFact, PodFact } from './pod-view-facts.ts';
 import { sectionAnswer } from '../section-script.ts';
 import { AT_WORK_EXIT } from './take-namespace.ts';
+import { parseSickness } from './sickness.ts';
 
 /** Reply of Go's HTTPS server to plain HTTP. It is enough to show that a server runs there. */
 const HTTPS_SERVER_REPLY = 'Client sent an HTTP request to an HTTPS server.';
@@ -28,6 +29,7 @@ export function parsePodView(answer: string): Fact<PodViewFacts> {
     dnsPods: parsePods(sections.get('dnspods')),
     answers: parseAnswers(sections.get('asked') ?? '', probePods),
     metrics: parseMetrics(sections),
+    ...parseSickness(sections),
   });
 }
 

@@ -48,4 +48,8 @@ export interface PodViewFacts {
   readonly answers: Readonly<Record<string, Fact<readonly PodAnswer[]>>>;
   /** Result of `kubectl top nodes`. Unknown if it was not requested. */
   readonly metrics: Fact<MetricsFact>;
+  /** APIServices that are not available. Absent if there are none. */
+  readonly unservedApis?: readonly { readonly name: string; readonly why: string }[];
+  /** Namespaces that are Terminating, with the reasons of their controller. Absent if there are none. */
+  readonly endingNamespaces?: readonly { readonly name: string; readonly since: string; readonly why: string }[];
 }

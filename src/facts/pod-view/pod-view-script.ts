@@ -7,9 +7,10 @@ import { NODES, awaitMetrics, awaitProbes, silentSection, waitingFunctions } fro
 import { encodeDnsQuery } from './dns-query.ts';
 import type { ProbeRun } from './probe-manifest.ts';
 import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL } from './probe-manifest.ts';
-import { AT_WORK_EXIT, deleteNamespaceOf, takeNamespace } from './take-namespace.ts';
+import { AT_WORK_EXIT, OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace } from './take-namespace.ts';
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
 import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
+import { SICKNESS_SECTIONS } from './sickness.ts';
 
 /** Input file of the script with the manifest of the probe. */
 export const PROBE_MANIFEST_INPUT = 'probe.json';
@@ -34,7 +35,9 @@ const ANSWER_SECONDS = 8;
 /** Shorter limit if a node is silent. For a while, its API server stays an endpoint of the service, and connections to it get no answer. */
 const ANSWER_SECONDS_SILENT = 4;
 
-const inNamespace = (...words: readonly string[]): string => kubectl('--namespace', PROBE_NAMESPACE, ...words);
+const inNamespace = (...words: readonly string[]): string => kubectl('--namespace', OWN_NAMESPACE, ...words);
+/** The section that takes the namespace runs in a shell of its own. */
+const READ_NAMESPACE = `ns=$(cat "$d/namespace" 2> /dev/null) || ns=${PROBE_NAMESPACE}`;
 const POD_LINE = `jsonpath={range .items[*]}{.spec.nodeName}{"|"}{.metadata.name}{"|"}{.status.podIP}{"|"}{.status.conditions[?(@.type=="Ready")].status}{"|"}{.status.containerStatuses[0].state.waiting.reason}{"\\n"}{end}`;
 
 /** Writes the questions for each ready probe pod, but none about silent nodes. A line has a query for `/dial` and the words of the question. */
@@ -94,6 +97,7 @@ cat "$d"/answer.* 2>/dev/null || :`;
 function clean({ runId }: ProbeRun): string {
   return `clean() {
   trap - EXIT
+  ${READ_NAMESPACE}
   ${deleteNamespaceOf(quote(runId), '--wait=false')} >/dev/null 2>&1
   ${inNamespace('delete', 'daemonsets,pods', '--selector', `${RUN_LABEL}=${runId}`, '--wait=false')} >/dev/null 2>&1
   rm -rf "$d"
@@ -122,6 +126,7 @@ const LISTS = [
   { name: 'probes', shell: PROBE_PODS },
   { name: 'dnspods', shell: kubectl('--namespace', 'kube-system', 'get', 'pods', '--selector', 'k8s-app=kube-dns', '--output', POD_LINE) },
   { name: 'service', shell: kubectl('--namespace', 'default', 'get', 'service', 'kubernetes', '--output', 'jsonpath={.spec.clusterIP}') },
+  ...SICKNESS_SECTIONS,
 ];
 
 /**
@@ -146,7 +151,8 @@ export function podViewScript({ dnsDomain, nodesWithMetrics, patience, unable = 
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))}`,
     "echo 'starting a probe pod on every node'",
     `{ ${runSection(NODES)}; ${runSection(silentSection(unable))}; } & silent=$!`,
-    runSection({ name: 'create', shell: `${takeNamespace(run)}\n${kubectl('create', '--filename')} "$KW_IN/${PROBE_MANIFEST_INPUT}"${service}` }),
+    runSection({ name: 'create', shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}` }),
+    READ_NAMESPACE,
     `if [ "$(cat "$d/create.exit")" -eq ${AT_WORK_EXIT} ]; then ${give(['create'])}; exit 0; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',

@@ -1,7 +1,7 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Word } from '../../shell/quote.ts';
 import { quote } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { ProbeRun } from './probe-manifest.ts';
 import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION } from './probe-manifest.ts';
 
@@ -11,29 +11,65 @@ export const NAMESPACE_INPUT = 'namespace.json';
 export const AT_WORK_EXIT = 75;
 /** An older namespace was left by a killed verification. */
 const LEFT_AFTER_SECONDS = 120;
+/** The controller of namespaces starts after 5 s, and needs a few more for one as small as this. */
+export const GONE_WITHIN_SECONDS = 20;
+/** Each verification that cannot delete its namespace uses one up. */
+const MOST_NAMES = 50;
 
 const path = (key: string): string => key.replaceAll('.', String.raw`\.`);
-const STANDING = `jsonpath={.metadata.labels.${path(RUN_LABEL)}}|{.metadata.annotations.${path(THROUGH_ANNOTATION)}}|{.metadata.creationTimestamp}|{.metadata.deletionTimestamp}`;
+const STANDING = `jsonpath=${[
+  `{.metadata.labels.${path(RUN_LABEL)}}`,
+  `{.metadata.annotations.${path(THROUGH_ANNOTATION)}}`,
+  '{.metadata.creationTimestamp}',
+  '{.metadata.deletionTimestamp}',
+  '{.status.conditions[?(@.status=="True")].type}',
+  '{.metadata.resourceVersion}',
+].join('|')}`;
+
+/** The shell variable with the name of this run's namespace. */
+export const OWN_NAMESPACE: Word = { shell: '"$ns"' };
 
 /** Shell that deletes the namespace of only this run. `run` is shell. */
 export function deleteNamespaceOf(run: string, ...options: readonly Word[]): string {
   return `${kubectl('delete', 'namespaces', ...options, '--selector')} "${RUN_LABEL}"=${run}`;
 }
 
+/** Shell that creates the objects of an input file in the namespace `$ns`. */
+export function createFrom(input: string): string {
+  return `sed 's/"${PROBE_NAMESPACE}"/"'"$ns"'"/' "$KW_IN/${input}" | ${kubectl('create', '--filename', '-')}`;
+}
+
 /**
- * Shell that creates the namespace, or exits if another verification has created it and is running.
+ * While an aggregated API is down, the controller empties a namespace but never ends it, because that API might have objects there. Verifications make none, so the script
+ * ends its own namespace. The version makes sure that it is still the same one.
+ */
+const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"%s","resourceVersion":"%s"},"spec":{"finalizers":[]}}' "$ns" "$version" |
+      ${kubectl('replace', '--raw', { shell: '"/api/v1/namespaces/$ns/finalize"' }, '--filename', '-')} > /dev/null`;
+
+/**
+ * Shell that creates a namespace and sets `$ns` to its name, or exits if another verification has created it and is running.
  * If the existing namespace is being deleted or was left behind, the shell first waits for it or deletes it. A namespace from this same host was left behind, because a host runs
- * only one script at a time.
+ * only one script at a time. If the namespace stays Terminating, the shell takes the next name.
  */
 export function takeNamespace({ through }: ProbeRun): string {
-  const create = `${kubectl('create', '--filename')} "$KW_IN/${NAMESPACE_INPUT}"`;
-  return `if ! ${create} 2>/dev/null; then
-  there=$(${kubectl('get', 'namespace', PROBE_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) || exit 1
-  run=\${there%%|*}; rest=\${there#*|}; asks=\${rest%%|*}; rest=\${rest#*|}; since=\${rest%%|*}; goes=\${rest#*|}
-  if [ -n "$there" ] && [ -z "$goes" ] && [ "$asks" != ${quote(through)} ] && [ $(($(date +%s) - $(date -d "$since" +%s))) -lt ${limit(LEFT_AFTER_SECONDS)} ]; then
-    printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}
+  return `age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
+ns=${PROBE_NAMESPACE}; names=1; misses=0; end=$(($(date +%s) + ${limit(3 * GONE_WITHIN_SECONDS)}))
+until why=$(${createFrom(NAMESPACE_INPUT)} 2>&1); do
+  there=$(${kubectl('get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) || exit 1
+  IFS='|' read -r run asks since goes troubles version <<END
+$there
+END
+  [ -n "$there" ] || misses=$((misses + 1))
+  [ "$misses" -lt 3 ] && [ "$names" -le ${MOST_NAMES} ] && [ "$(date +%s)" -lt "$end" ] || { printf '%s\\n' "$why" >&2; exit 1; }
+  if [ -z "$there" ]; then continue
+  elif [ -z "$goes" ]; then
+    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
+    ${deleteNamespaceOf('"$run"', '--wait=false')} > /dev/null || exit 1
+  elif [ -n "$run" ] && [ "$troubles" = NamespaceDeletionDiscoveryFailure ] && [ "\${finalized:-}" != "$ns" ]; then
+    finalized=$ns
+    ${FINALIZE} || :
+  elif [ "$(age "$goes")" -ge ${limit(GONE_WITHIN_SECONDS)} ]; then names=$((names + 1)); ns=${PROBE_NAMESPACE}-$names
+  else sleep 1
   fi
-  [ -z "$there" ] || ${deleteNamespaceOf('"$run"', timeFlag('--timeout', 60))} || exit 1
-  ${create} || exit 1
-fi`;
+done`;
 }

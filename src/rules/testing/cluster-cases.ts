@@ -7,6 +7,8 @@ import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import * as broken from './broken-inputs.ts';
 import { healthyClusterFacts, healthyPodView, withCluster, withHost } from './healthy-snapshot.ts';
+import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 
 const KUBEADM = 'kube-system/kubeadm-config';
 
@@ -63,6 +65,14 @@ function withoutContainerd(): VerifyInput {
   return { ...broken.withPodView({ probePods: others, metrics }), snapshot: { hosts, cluster } };
 }
 
+/** The machine of a dead node was installed again. */
+function withBareMachine(): VerifyInput {
+  const unit = { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 };
+  const units = Object.fromEntries(Object.values(NODE_SERVICES).map((name) => [name, unit]));
+  const { hosts } = withHost('w-1', () => ({ units, files: { [KUBELET_CONF]: { type: 'absent' } }, processes: [], certificates: {}, kubeconfigs: {} })).snapshot;
+  return { ...withoutContainerd(), snapshot: { hosts, cluster: broken.withNode('w-1', { isReady: false, isSilent: true }).snapshot.cluster } };
+}
+
 function withoutCoreDns(): VerifyInput {
   const { snapshot } = withCluster({ workloads: Object.fromEntries(Object.entries(healthyClusterFacts.workloads).filter(([name]) => !name.endsWith('/coredns'))) });
   const answers = Object.fromEntries(Object.keys(healthyPodView.answers).map((node) => [node, broken.withWrongAnswers(node, ({ ask }) => ask === 'name' || ask === 'dns')]));
@@ -108,6 +118,7 @@ export const clusterCases: readonly BrokenCase[] = [
   ['a node in another role', broken.withNode('w-1', { isControlPlane: true }), 'node-set', 'w-1', 'it is a control-plane'],
   ['a full disk', broken.withNode('w-1', { pressures: ['DiskPressure'] }), 'node-pressure', 'w-1', 'DiskPressure is True'],
   ['a cordoned node', broken.withNode('w-1', { isCordoned: true }), 'node-cordoned', 'w-1', 'unschedulable'],
+  ['a bare machine under the name of a dead node', withBareMachine(), 'machine-bare', 'w-1', 'has stopped reporting'],
   ['containerd that was stopped', withoutContainerd(), 'service-stopped', 'w-1', 'containerd.service is inactive, and disabled'],
   ['CoreDNS deleted, so that no name resolves anywhere', withoutCoreDns(), 'addon-missing', undefined, 'kube-system/Deployment/coredns is absent'],
   ['CoreDNS scaled against the file', withDns({ replicas: constant(5) }), 'dns-settings', undefined, 'spec.dns.replicas is 5'],

@@ -4,6 +4,20 @@ import * as broken from './broken-inputs.ts';
 
 /** Problems that only pods see. */
 export const podViewCases: readonly BrokenCase[] = [
+  [
+    'an aggregated API that nothing serves',
+    broken.withPodView({ unservedApis: [{ name: 'v1beta1.custom.metrics.k8s.io', why: 'service/gone in "default" is not present' }] }),
+    'api-unserved',
+    undefined,
+    'apiservice/v1beta1.custom.metrics.k8s.io is not available: service/gone',
+  ],
+  [
+    'a namespace that a finalizer keeps',
+    broken.withPodView({ endingNamespaces: [{ name: 'shop', since: '2020-01-01T00:00:00Z', why: 'example.com/hold in 1 resource instances' }] }),
+    'namespace-stuck',
+    undefined,
+    'namespace shop was deleted at 2020-01-01T00:00:00Z: example.com/hold',
+  ],
   ['names that do not resolve', broken.withWrongAnswers('w-1', ({ ask }) => ask === 'name'), 'pod-dns', 'w-1', 'by the name of its service: no answer in time'],
   [
     'one CoreDNS pod that does not answer',

@@ -2,9 +2,11 @@ import type { MetricsFact } from '../../facts/pod-view/pod-view-facts.ts';
 import type { Verdict } from '../rule.ts';
 import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { METRICS_API } from '../../facts/pod-view/sickness.ts';
 
-function judgeMetrics({ nodes, complaint }: MetricsFact, { expected }: VerifyInput): readonly Verdict[] {
-  if (complaint !== '') return complainOf([`kubectl top nodes: ${complaint}`]);
+function judgeMetrics({ nodes, complaint }: MetricsFact, { expected, podView }: VerifyInput): readonly Verdict[] {
+  const api = podView.state === 'known' ? podView.value.unservedApis?.find(({ name }) => name === METRICS_API) : undefined;
+  if (complaint !== '') return complainOf([`kubectl top nodes: ${complaint}`, ...(api === undefined ? [] : [`apiservice/${api.name} is not available: ${api.why}`])]);
   return expected.nodes.filter(({ name }) => !nodes.includes(name)).flatMap(({ name }) => complainOf(['kubectl top nodes shows no metrics of it'], { node: name }));
 }
 

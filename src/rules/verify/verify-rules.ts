@@ -44,6 +44,9 @@ import { sharedConfig } from './shared-config.ts';
 import { superAdmin } from './super-admin.ts';
 import type { IdentityInput, VerifyInput, VerifyRule, VerifyTarget } from './verify-input.ts';
 import { nodeSettings } from './node-settings.ts';
+import { apiDown } from './api-down.ts';
+import { bareNodes, machineBare } from './machine-bare.ts';
+import { namespaceStuck } from './namespace-stuck.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -66,6 +69,9 @@ export const verifyRules: readonly VerifyRule[] = [
   addonMissing,
   addonDown,
   podsRejected,
+  apiDown,
+  namespaceStuck,
+  machineBare,
   serviceStopped,
   nodePressure,
   nodeCordoned,
@@ -104,6 +110,7 @@ export function verifyFindings(input: VerifyInput): RuleResult {
       verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) })),
       lostNodes(input),
       input.expected.nodes.map(({ name }) => name),
+      bareNodes(input),
     ),
   );
 }
