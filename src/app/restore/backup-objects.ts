@@ -4,6 +4,8 @@ import { foreignObjects } from '../../model/foreign.ts';
 import type { Message } from './protobuf.ts';
 import { messageIn, textAt } from './protobuf.ts';
 import { readBucket } from './read-bolt.ts';
+import { volumeIn } from './backup-volumes.ts';
+import type { Volume } from '../../facts/workloads/workload-facts.ts';
 
 const ROOT = '/registry/';
 /** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
@@ -17,6 +19,7 @@ const KEY_VALUE = { key: 1, value: 5 } as const;
 const ENVELOPE = { raw: 2 } as const;
 const OBJECT = { metadata: 1, spec: 2, status: 3 } as const;
 const METADATA = { uid: 5, ownerReferences: 13 } as const;
+const OWNER = { controller: 6 } as const;
 const POD_SPEC = { nodeName: 10 } as const;
 const NODE_STATUS = { addresses: 5 } as const;
 const NODE_ADDRESS = { type: 1, address: 2 } as const;
@@ -33,7 +36,7 @@ export interface BackupPod {
   readonly name: string;
   /** Empty if no node was chosen yet. */
   readonly node: string;
-  /** Something would create it again, for example a ReplicaSet. */
+  /** A controller would create it again, for example a ReplicaSet. */
   readonly hasOwner: boolean;
 }
 
@@ -45,6 +48,7 @@ export interface BackupObjects {
   readonly nodes: Readonly<Record<string, string>>;
   readonly configMaps: ForeignObjects;
   readonly pods: readonly BackupPod[];
+  readonly volumes: readonly Volume[];
   /** `namespace/name` of everything that starts pods. */
   readonly workloads: ReadonlySet<string>;
 }
@@ -72,6 +76,7 @@ type Found =
   | { readonly what: 'uid'; readonly uid: string }
   | { readonly what: 'node'; readonly name: string; readonly address: string }
   | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
+  | { readonly what: 'volume'; readonly volume: Volume | undefined }
   | { readonly what: 'pod'; readonly pod: BackupPod }
   | { readonly what: 'workload'; readonly name: string };
 
@@ -80,6 +85,7 @@ function foundAt(path: string, revision: Message): Found | undefined {
   const slash = path.indexOf('/');
   const [kind, name] = [path.slice(0, slash), path.slice(slash + 1)];
   if (WORKLOADS.has(kind)) return { what: 'workload', name };
+  if (kind === 'persistentvolumes') return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
   if (kind === 'minions') return { what: 'node', name, address: addressIn(objectIn(revision)) };
   if (path === 'namespaces/kube-system') return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
@@ -99,7 +105,8 @@ function fieldOf(message: Message, field: number): Message {
 }
 
 function podIn(name: string, pod: Message): BackupPod {
-  return { name, node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName), hasOwner: fieldOf(pod, OBJECT.metadata).has(METADATA.ownerReferences) };
+  const owners = (fieldOf(pod, OBJECT.metadata).get(METADATA.ownerReferences) ?? []).map(messageIn);
+  return { name, node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName), hasOwner: owners.some((owner) => owner.has(OWNER.controller)) };
 }
 
 function addressIn(node: Message): string {
@@ -119,6 +126,7 @@ function objectsOf(all: readonly Found[]): BackupObjects {
     nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
     configMaps: foreignObjects(Object.fromEntries(all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data]] : [])))),
     pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
+    volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
     workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),
   };
 }

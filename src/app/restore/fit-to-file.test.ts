@@ -30,7 +30,7 @@ function backupOf({
   return {
     path: 'demo.tar.age',
     manifest: { cluster, kubernetes, files: sources.map((source) => ({ source })) },
-    objects: { uid: 'u', nodes: {}, configMaps, pods: [], workloads: new Set() },
+    objects: { uid: 'u', nodes: {}, configMaps, pods: [], volumes: [], workloads: new Set() },
   } as unknown as OpenedBackup;
 }
 

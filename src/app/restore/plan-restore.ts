@@ -19,6 +19,7 @@ import { judgeMachines } from './judge-machines.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from './restoring.ts';
 import { unknownPods } from './unknown-pods.ts';
+import { judgeRestoredWorkloads } from './restored-workloads.ts';
 
 /** Name of the snapshot among the files that nodes get. */
 const SNAPSHOT_FILE = 'etcd-snapshot';
@@ -35,6 +36,7 @@ export interface RestoreContext extends PlanContext {
 export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, context: RestoreContext): Promise<PlannedCluster> {
   const { defaults } = fitToFile(loaded, backup);
   for (const line of lossesOf(backup)) context.onProgress(line);
+  const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const restoration = restorationOf(backup, defaults);
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
   // kubewright may look twice.
@@ -53,7 +55,7 @@ export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, c
   };
   const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
   const planned = await planCluster(loaded, { ...context, restoring });
-  return { ...planned, ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]) };
+  return { ...withWorkloads(planned), ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]) };
 }
 
 /** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */

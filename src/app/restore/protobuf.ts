@@ -1,4 +1,4 @@
-/** The fields of a message in the binary format of Protocol Buffers, by number. Numbers are left out, because no caller needs any. */
+/** The fields of a message in the binary format of Protocol Buffers, by number. Of numbers it has only the fields that are not 0, without their values. That is enough for flags. */
 export type Message = ReadonlyMap<number, readonly Buffer[]>;
 
 const NUMBER = 0;
@@ -23,8 +23,9 @@ export function messageIn(bytes: Buffer): Message {
   while (at < bytes.length) {
     const tag = number();
     const form = tag % 8;
-    if (form === NUMBER) number();
-    else if (form === EIGHT_BYTES) at += 8;
+    if (form === NUMBER) {
+      if (number() !== 0) fields.set(Math.floor(tag / 8), []);
+    } else if (form === EIGHT_BYTES) at += 8;
     else if (form === FOUR_BYTES) at += 4;
     else if (form === BYTES) {
       const length = number();

@@ -1,0 +1,21 @@
+import { judgeRestore } from '../../facts/workloads/judge-restore.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { checkWorkloadConsents, workloadFlags } from '../consents/workload-consents.ts';
+import type { PlannedCluster } from '../deploy/plan-context.ts';
+import type { Purpose } from '../flow/purpose.ts';
+import { workloadsJson } from '../workloads/workloads-json.ts';
+import type { BackupObjects } from './backup-objects.ts';
+
+/** Judges the pods and volumes of a backup. For a plan that will run, throws `refused` if a loss is not allowed. Returns a function that adds the result to a plan. */
+export function judgeRestoredWorkloads({ nodes }: Cluster, objects: BackupObjects, purpose: Purpose): (planned: PlannedCluster) => PlannedCluster {
+  const addresses = new Map(nodes.map(({ name, address }) => [name as string, address.openFor(name)]));
+  const workloads = [...judgeRestore(objects, addresses)].map(([node, concerns]) => workloadsJson({ node, operation: 'restore', moves: [], concerns }));
+  if (purpose.kind === 'run') checkWorkloadConsents(workloads, purpose.consents);
+  const flags = purpose.kind === 'run' ? [] : workloadFlags(workloads);
+  return (planned) => {
+    if (workloads.length === 0) return planned;
+    const { json, consentsNeeded } = planned;
+    const allow = [...(json.allow ?? []), ...flags.map((flag) => flag.replace('--allow ', ''))];
+    return { ...planned, consentsNeeded: [...consentsNeeded, ...flags], json: { ...json, allow, workloads: [...workloads, ...(json.workloads ?? [])] } };
+  };
+}
