@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
+import { measureDrains } from './bench/drains.ts';
 import { measureFloor } from './bench/floor.ts';
 import { measureLabSizes } from './bench/lab-sizes.ts';
 import { measureNodes } from './bench/nodes.ts';
@@ -13,6 +14,7 @@ import { measureUpgrade } from './bench/upgrade.ts';
 const measurements: Readonly<Record<string, () => Promise<object>>> = {
   'start-up': measureStartUp,
   'plan-size': measurePlanSizes,
+  drains: measureDrains,
   sharing: measureSharing,
   floor: measureFloor,
   'lab-sizes': measureLabSizes,

@@ -39,7 +39,7 @@ async function measure(small: SimWorld, cluster: Cluster): Promise<Spent> {
 }
 
 /** Machines that create their answers only once, so that kubewright is measured and not the simulation. */
-function remembering(fleet: Fleet): Fleet {
+export function remembering(fleet: Fleet): Fleet {
   return new Map(
     [...fleet].map(([hostId, host]) => {
       const answers = new Map<string, Promise<string>>();
@@ -54,7 +54,7 @@ function remembering(fleet: Fleet): Fleet {
 }
 
 /** A cluster with three control planes. */
-export function clusterOf(size: number): Cluster {
+export function clusterOf(size: number, version = defaultVersion): Cluster {
   const nodes = Array.from({ length: size }, (_, index) => ({
     name: `n-${index + 1}`,
     address: `172.${16 + Math.floor(index / PER_BLOCK ** 2)}.${Math.floor(index / PER_BLOCK) % PER_BLOCK}.${(index % PER_BLOCK) + 1}`,
@@ -64,7 +64,7 @@ export function clusterOf(size: number): Cluster {
     apiVersion: 'kubewright.dev/v1alpha1',
     kind: 'Cluster',
     metadata: { name: 'large' },
-    spec: { kubernetes: { version: defaultVersion }, network: { podCIDR: '10.0.0.0/10', serviceCIDR: '10.128.0.0/16' }, nodes },
+    spec: { kubernetes: { version }, network: { podCIDR: '10.0.0.0/10', serviceCIDR: '10.128.0.0/16' }, nodes },
   };
   const loaded = loadCluster(stringify(file), 'cluster.yaml', { minors, home: '/' });
   if (!loaded.ok) throw new Error(loaded.problems.map(({ message }) => message).join('; '));

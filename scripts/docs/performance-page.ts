@@ -25,6 +25,8 @@ const nodeFigures = z.object({
 const upgradeFigures = z.object({ from: z.string(), to: z.string(), rounds: z.array(z.object({ scriptSeconds: z.number(), applySeconds: z.number() })) });
 const deploymentFigures = z.object({ verifySeconds: z.number(), applyWithoutChangeSeconds: z.number(), planSeconds: z.number() });
 const sizeFigures = z.object({ clusters: z.array(z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), isVerified: z.boolean() })) });
+const cpuTime = z.object({ cpuMs: z.number() });
+const drainFigures = z.object({ runs: z.number(), pods: z.record(z.string(), z.object({ plan: cpuTime })), ratio: z.object({ plan: z.number(), drains: z.number() }) });
 const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.object({ wallMs: z.number() })) });
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
@@ -39,6 +41,7 @@ export function performancePage(): string {
     ...read('lab-sizes', sizeFigures, labSizes),
     ...read('sharing', sharingFigures, sharing),
     ...read('plan-size', planFigures, planSize),
+    ...read('drains', drainFigures, drains),
     ...read('start-up', startFigures, startUp),
   ];
   const table = markdownTable(
@@ -139,6 +142,13 @@ function planSize({ runs, nodes: sizes }: z.infer<typeof planFigures>): Measurem
   return {
     rows: Object.entries(sizes).map(([count, { wallMs }]) => ({ ...row(`\`plan\` for ${count} nodes`, [wallMs / 1000]), runs })),
     method: 'A cluster without a change. The nodes are simulated, so the time has no SSH in it.',
+  };
+}
+
+function drains({ runs, pods, ratio }: z.infer<typeof drainFigures>): Measurement {
+  return {
+    rows: Object.entries(pods).map(([count, { plan }]) => ({ ...row(`processor time to plan a minor upgrade with ${count} pods`, [plan.cpuMs], 'ms'), runs })),
+    method: `Simulated workers with 50 pods each, with budgets, anti-affinity and local volumes. Ten times the pods take ${ratio.plan} times as long, and ${ratio.drains} times for only the judgement of the drains. The limit is 20.`,
   };
 }
 

@@ -1,6 +1,6 @@
 import type { EventFields } from '../contract/event.ts';
 import { count } from '../util/count.ts';
-import { OWN_WARNING, OWN_WORDS } from '../util/own-words.ts';
+import { OWN_WARNING, OWN_WORDS, PODS_STAY } from '../util/own-words.ts';
 import { formatDuration } from './duration.ts';
 import type { Part } from './fit.ts';
 import { fitLine, padTo } from './fit.ts';
@@ -56,7 +56,8 @@ function doingWords({ what, isAwaited, sinceMs, usualMs, mostMs }: Doing, nowMs:
  */
 export function lastingLines(event: EventFields, paint: Paint): readonly string[] {
   if (event.type === 'step.finished') return [line(paint.green, 'done', event, formatDuration(event.durationMs))];
-  if (event.type === 'step.failed') return [line(paint.red, 'failed', event, `[${event.code}]`), ...failureLines(event)];
+  if (event.type === 'step.failed')
+    return [line(paint.red, 'failed', event.cause?.code === PODS_STAY ? { ...event, node: event.cause.node } : event, `[${event.code}]`), ...failureLines(event)];
   if (event.type === 'step.skipped') return [line(paint.yellow, 'skipped', event, event.because)];
   if (event.type === 'action.output' && event.line.startsWith(OWN_WARNING)) return [line(paint.yellow, 'warning', event, event.line.slice(OWN_WARNING.length))];
   if (event.type !== 'run.finished') return [];

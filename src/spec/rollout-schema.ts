@@ -24,7 +24,7 @@ const condition = z.strictObject({
     .optional()
     .describe('only objects with these labels: app=db'),
   for: part('condition-invalid', (text) => STATE.test(text)).describe(
-    'the state of each object, as for kubectl wait: condition=Ready, or jsonpath={.status.robustness}=healthy. The value may be another field: jsonpath={.status.readyReplicas}={.spec.replicas}',
+    'the state of each object, as for kubectl wait: condition=Ready, or jsonpath={.status.robustness}=healthy. The value may be a list like healthy|unknown, or another field: jsonpath={.status.readyReplicas}={.spec.replicas}',
   ),
 });
 

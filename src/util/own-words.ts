@@ -6,3 +6,6 @@ export const OWN_WORDS = 'kubewright: ';
 
 /** Prefix of script output about a problem that does not stop the step. Such lines stay on the terminal. */
 export const OWN_WARNING = `${OWN_WORDS}warning: `;
+
+/** Code of the cause if pods keep a node. The control plane that ran the step has no problem then. */
+export const PODS_STAY = 'pods-stay';

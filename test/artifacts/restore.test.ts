@@ -14,6 +14,7 @@ import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { SNAPSHOT_KEY } from '../../src/planners/restore/restoration.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { freePort } from './free-port.ts';
+import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-objects.ts';
 
 const { signal } = new AbortController();
 const NAMES = ['etcd', 'etcdctl', 'etcdutl', 'kube-apiserver', 'kubectl'] as const;
@@ -136,6 +137,14 @@ const KEPT = 'configmaps,serviceaccounts,namespaces,deployments,clusterroles,clu
 it('a snapshot of a real API server is restored without the machines of before, with raised revisions', async () => {
   await serve(join(folder, 'before'), 'cp-1');
   for (const object of OBJECTS) kubectl(['apply', '-f', '-'], JSON.stringify(object));
+  const disk = {
+    capacity: { storage: '1Gi' },
+    accessModes: ['ReadWriteOnce'],
+    local: { path: '/srv/db' },
+    claimRef: { namespace: 'default', name: 'db' },
+    ...pinnedTo(HOSTNAME, 'w-1'),
+  };
+  kubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'db' }, spec: disk }));
   kubectl(['create', 'configmap', 'deleted']);
   kubectl(['delete', 'configmap', 'deleted']);
   kubectl([
@@ -162,6 +171,7 @@ it('a snapshot of a real API server is restored without the machines of before, 
       { name: 'default/waiting', node: '', hasOwner: false },
       { name: 'default/waiting-not', node: 'w-1', hasOwner: false },
     ],
+    volumes: [{ name: 'db', claim: 'default/db', path: '/srv/db', nodeTerms: [{ matchExpressions: [{ key: HOSTNAME, operator: 'In', values: ['w-1'] }] }] }],
     workloads: new Set(['default/web']),
   });
 

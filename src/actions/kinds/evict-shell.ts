@@ -27,13 +27,16 @@ export const DELETE_SECONDS = 120;
 export const drainCommand = ({ node, isCutOff, ends }: Eviction, ...more: readonly Word[]): string =>
   kubectl('drain', node, '--ignore-daemonsets', '--delete-emptydir-data', ...more, ...(isCutOff === true ? [UNCONFIRMED] : []), ...(ends === undefined ? [] : ['--force']));
 
-/** kubectl does not print which budget rejects an eviction. The API's answer to a dry run names it. */
+/** kubectl does not print which budget rejects an eviction. The API's answer to a dry run names it. Call it in a subshell. */
 const WHY_STAYS = `why_stays() {
   if [ "$deleted" != - ]; then
     echo "it has not ended yet, and its grace period ends at $deleted\${finalizers:+. It has the finalizer $finalizers}"; return
   fi
+  set +e; umask 077
+  ${API_ACCESS}
   answer=$(api -H 'Content-Type: application/json' -d '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'"\${pod#*/}"'"}}' \\
     "https://kubernetes/api/v1/namespaces/\${pod%/*}/pods/\${pod#*/}/eviction?dryRun=All" 2> /dev/null | sed -n 's/.*"message":"\\(\\([^"\\\\]\\|\\\\.\\)*\\)".*/\\1/p' | tr -d '\\\\' | cut -c 1-300)
+  rm -f "$d/admin"
   printf '%s\\n' "\${answer:-it is not evicted yet}"
 }`;
 
@@ -45,8 +48,6 @@ export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
   const { node, isCutOff, ends = [] } = eviction;
   const isOver = isCutOff === true ? ' || [ "$(date -d "$deleted" +%s)" -lt "$(date +%s)" ]' : '';
   return `d=$KW_IN
-trap 'rm -f "$d/admin"' EXIT; (umask 077; : > "$d/admin")
-${API_ACCESS}
 ${WHY_STAYS}
 staying() {
   printf '%s\\n' "$pods" | while ${READ_POD}; do

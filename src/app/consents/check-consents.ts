@@ -13,9 +13,9 @@ import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 
 const SHOWN = 10;
 
-/** Codes of the preflight rules. */
+/** Codes of the preflight rules, and of the checks of workloads. */
 export function checkCodes(): readonly string[] {
-  return preflightRules.map(({ code }) => code);
+  return [...preflightRules.map(({ code }) => code), ...WORKLOAD_CODES];
 }
 
 /** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
@@ -30,7 +30,7 @@ export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given 
 
 function unknownCodeError(consent: Consent, codes: readonly string[]): AppError {
   const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
-  const meant = suggest(consent.code, [...codes, ...ofNodes, ...WORKLOAD_CODES]);
+  const meant = suggest(consent.code, [...codes, ...ofNodes]);
   const message = `no check has the code ${JSON.stringify(consent.code)}`;
   if (meant !== undefined) return new AppError('usage', message, { hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?` });
   return new AppError('usage', message, { hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`, details: [...codes] });

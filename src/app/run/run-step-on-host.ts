@@ -13,7 +13,7 @@ import type { DeployStep } from '../../planners/board/step-types.ts';
 import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
-import { OWN_WORDS } from '../../util/own-words.ts';
+import { OWN_WORDS, PODS_STAY } from '../../util/own-words.ts';
 
 /** Time for a step, in addition to the waits that its actions declare. These must end first, because an action undoes its change when its wait fails. */
 const STEP_DEADLINE_MS = 15 * 60_000;
@@ -157,7 +157,7 @@ function failure(hostId: HostId, step: DeployStep, { index, exitCode, tail }: { 
       retry: 'safe',
       details: tail.filter((line) => !line.startsWith(OWN_WORDS)),
       hint: `${subject.advice}. Then run the command again`,
-      found: { code: 'pods-stay', node: subject.node },
+      found: { code: PODS_STAY, node: subject.node },
     });
   return new AppError('step-failed', `${what}: exit code ${exitCode} on ${hostId}`, {
     retry: 'safe',

@@ -50,7 +50,7 @@ export async function judgeWorkloads(plan: DeployPlan, { cluster, snapshot, remo
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   if (seen === undefined || host === undefined) return unjudged;
-  const nodes = maintenanceOf(plan, { cluster, nodes: seen.nodes, removals, hasCrashed: showsCrash(snapshot.hosts[seen.via]) });
+  const nodes = maintenanceOf(plan, { cluster, nodes: seen.nodes, hosts: snapshot.hosts, removals, hasCrashed: showsCrash(snapshot.hosts[seen.via]) });
   if (nodes.length === 0) return unjudged;
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);

@@ -12,10 +12,14 @@ import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts
 import { NO_FEATURES } from '../../model/features.ts';
 import type { Fields } from '../../planners/changes/read-yaml.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
+import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { HostId } from '../../plan/plan.ts';
 
 export interface PlanBackground {
   readonly cluster: Cluster;
   readonly nodes: ClusterFacts['nodes'];
+  readonly hosts: Snapshot['hosts'];
   readonly removals: readonly Removal[];
   /** The last run did not end. Its drains may have used budgets up, until the new pods are ready. */
   readonly hasCrashed: boolean;
@@ -46,7 +50,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
     note(node, ({ restart }) => {
       const config = newConfig(step, texts, background.cluster);
       if (restart !== undefined && config === undefined) return {};
-      return { restart: { config, isDrained: drained.has(node) || nodes[node]?.annotations[DRAINED_ANNOTATION] === 'true' } };
+      return { restart: { config, was: config && configOn(background.hosts[node]), isDrained: drained.has(node) || nodes[node]?.annotations[DRAINED_ANNOTATION] === 'true' } };
     });
   };
   for (const step of steps) for (const { action } of step.actions) read(step, action);
@@ -56,6 +60,12 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
 /** Local volumes are bound to the name of a node, and lie on its machine. They need both. */
 function leavingOf({ node, hostId, successor, consent }: Removal): NonNullable<NodeMaintenance['leaves']> {
   return { forGood: successor !== node, keepsDisks: successor === node && hostId === toHostId(node) && consent === 'rejoin' };
+}
+
+function configOn(host: Snapshot['hosts'][HostId] | undefined): Fields | undefined {
+  const file = host?.state === 'known' ? host.value.files[KUBELET_CONFIG] : undefined;
+  const config = file?.type === 'file' ? readYaml(file.text ?? '') : undefined;
+  return isFields(config) ? config : undefined;
 }
 
 /** The configuration that a step gives to its kubelet. In an upgrade, kubeadm writes that of the cluster file. */

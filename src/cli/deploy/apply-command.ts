@@ -22,7 +22,8 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
         optional: true,
         variadic: ',',
         placeholder: 'CODE[=NODE]',
-        brief: 'continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE',
+        brief:
+          'continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss',
       },
       plan: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'carry out only what this reviewed plan contains; plan -o json writes it' },
       ...deadFlag,

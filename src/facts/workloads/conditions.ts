@@ -21,7 +21,7 @@ function checkOf(state: string): Check {
   const [, path, wanted] = /^jsonpath=(\{[^{}]*\})(?:=(.*))?$/.exec(state) ?? [];
   if (path !== undefined) {
     const isField = wanted?.startsWith('{') === true;
-    const isRight = (value: string, second: string): boolean => value !== '' && (isField ? value === second : wanted === undefined || value === wanted);
+    const isRight = (value: string, second: string): boolean => value !== '' && (isField ? value === second : wanted === undefined || wanted.split('|').includes(value));
     return { fields: [path, isField ? wanted : ''], other: (value, second) => (isRight(value, second) ? undefined : `${value || 'no value'}${isField ? `, not ${second}` : ''}`) };
   }
   const [, type = '', status = 'True'] = state.split('=');

@@ -38,7 +38,9 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
   const live = running.filter(({ deleted }) => deleted === undefined);
   // The largest first, as people pack.
   const replaced = live.filter((pod) => !unmanaged.includes(pod)).toSorted((a, b) => (b.requests['memory'] ?? 0) - (a.requests['memory'] ?? 0));
-  const homeless = new Map(replaced.flatMap((pod) => [placement.place(pod)].flatMap((noPlace) => (noPlace === undefined ? [] : [[pod, noPlace] as const]))));
+  // A pod that tolerates the cordon can always start on its own node.
+  const leaving = replaced.filter((pod) => !drain.returns || !ignoresCordon(pod));
+  const homeless = new Map(leaving.flatMap((pod) => [placement.place(pod)].flatMap((noPlace) => (noPlace === undefined ? [] : [[pod, noPlace] as const]))));
   const blocked = drain.how === 'evicts' ? blockedPods(live, homeless, drain, index) : new Map<Pod, Concern>();
   const concerns = [
     ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),

@@ -9,6 +9,8 @@ import { Placement, Places } from './placement.ts';
 import type { Place, WorkloadFacts } from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
+type KubeletConfig = Readonly<Record<string, unknown>>;
+
 /** What a plan does to one node. */
 export interface NodeMaintenance {
   readonly node: string;
@@ -16,8 +18,8 @@ export interface NodeMaintenance {
   readonly drain?: { readonly how: 'evicts' | 'releases'; readonly together: string; readonly canWait: boolean };
   /** `forGood`: no node of this name takes pods afterwards. */
   readonly leaves?: { readonly forGood: boolean; readonly keepsDisks: boolean };
-  /** `config`: the new KubeletConfiguration, if it changes. `isDrained`: only while the node is drained. */
-  readonly restart?: { readonly config: Readonly<Record<string, unknown>> | undefined; readonly isDrained: boolean };
+  /** `config`: the new KubeletConfiguration, if it changes. `was`: the old one. `isDrained`: only while the node is drained. */
+  readonly restart?: { readonly config: KubeletConfig | undefined; readonly was?: KubeletConfig | undefined; readonly isDrained: boolean };
 }
 
 export interface Maintenance {
@@ -75,8 +77,11 @@ function placements(nodes: readonly NodeMaintenance[], present: Places, later: P
   };
 }
 
-function ofRestart(node: Place, { config, isDrained }: NonNullable<NodeMaintenance['restart']>, index: WorkloadIndex): readonly Concern[] {
+function ofRestart(node: Place, { config, was, isDrained }: NonNullable<NodeMaintenance['restart']>, index: WorkloadIndex): readonly Concern[] {
   const pods = index.activeOn(node.name).filter(({ sort }) => !isDrained || sort !== 'plain');
-  const isReported = node.allocatable !== undefined;
-  return judgeKubeletRestart(config === undefined || !isReported ? node : { ...node, allocatable: allocatableWith(config, node.capacity) }, pods);
+  if (config === undefined || node.allocatable === undefined) return judgeKubeletRestart(node, pods);
+  // Flags of the kubelet have precedence over its file. So the node's own figures stay, unless the file changes them.
+  const before = was === undefined ? {} : allocatableWith(was, node.capacity);
+  const changed = Object.entries(allocatableWith(config, node.capacity)).filter(([resource, amount]) => amount !== before[resource]);
+  return judgeKubeletRestart({ ...node, allocatable: { ...node.allocatable, ...Object.fromEntries(changed) } }, pods);
 }

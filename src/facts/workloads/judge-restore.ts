@@ -17,7 +17,9 @@ export interface SavedWorkloads {
 export function judgeRestore({ nodes, pods, volumes }: SavedWorkloads, addresses: ReadonlyMap<string, string>): ReadonlyMap<string, readonly Concern[]> {
   const concerns = new Map<string, Concern[]>(Object.keys(nodes).map((node) => [node, []]));
   for (const { name, claim, nodeTerms = [] } of volumes) {
-    const values = nodeTerms.flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields]).flatMap((each) => (each.operator === 'In' ? (each.values ?? []) : []));
+    const values = nodeTerms
+      .flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields])
+      .flatMap((each) => (each.operator === 'In' ? (each.values ?? []) : []));
     const holders = values.filter((value) => concerns.has(value));
     const node = holders.find((holder) => addresses.has(holder)) ?? holders[0];
     if (node === undefined || holders.some((holder) => addresses.get(holder) === nodes[holder])) continue;

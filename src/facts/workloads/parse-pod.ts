@@ -89,7 +89,10 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
   };
 }
 
-function constraintsOf({ nodeSelector = {}, tolerations = [], affinity = {} }: SpecJson, namespace: string): Pick<Pod, 'nodeSelector' | 'nodeTerms' | 'tolerations' | 'antiAffinity'> {
+function constraintsOf(
+  { nodeSelector = {}, tolerations = [], affinity = {} }: SpecJson,
+  namespace: string,
+): Pick<Pod, 'nodeSelector' | 'nodeTerms' | 'tolerations' | 'antiAffinity'> {
   return {
     nodeSelector,
     nodeTerms: affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,

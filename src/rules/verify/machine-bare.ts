@@ -22,7 +22,11 @@ export function bareNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' |
 function complaintOf(node: string, isSilent: boolean): Complaint {
   const evidence = [`its machine has neither ${NODE_SERVICES.kubelet} nor ${KUBELET_CONF}`, `the kubelet of the old node ${isSilent ? 'has stopped reporting' : 'still reports'}`];
   const elsewhere = `compare the address of ${node} in the cluster file with kubectl get node ${node} -o wide. If the machine was just installed again, wait a minute`;
-  return { node, evidence, fix: isSilent ? `if the machine was reinstalled or replaced, run kubewright apply --allow reinstalled=${node}. Otherwise, correct its address in the cluster file` : elsewhere };
+  return {
+    node,
+    evidence,
+    fix: isSilent ? `if the machine was reinstalled or replaced, run kubewright apply --allow reinstalled=${node}. Otherwise, correct its address in the cluster file` : elsewhere,
+  };
 }
 
 /** The machine of each node is the one that joined. */

@@ -9,7 +9,9 @@ const STUCK_AFTER_SECONDS = 600;
 const SHOWN = 10;
 
 function evidenceOf({ endingNamespaces = [] }: PodViewFacts, now: Date): readonly string[] {
-  const stuck = endingNamespaces.filter(({ name, since }) => now.getTime() - Date.parse(since) >= 1000 * (name.startsWith(PROBE_NAMESPACE) ? GONE_WITHIN_SECONDS : STUCK_AFTER_SECONDS));
+  const stuck = endingNamespaces.filter(
+    ({ name, since }) => now.getTime() - Date.parse(since) >= 1000 * (name.startsWith(PROBE_NAMESPACE) ? GONE_WITHIN_SECONDS : STUCK_AFTER_SECONDS),
+  );
   const lines = stuck.map(({ name, since, why }) => `namespace ${name} was deleted at ${since}: ${why || 'the controller manager gives no reason'}`);
   return lines.length > SHOWN ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more`] : lines;
 }
