@@ -1,3 +1,4 @@
+import { count } from '../../util/count.ts';
 import type { Concern } from './concern.ts';
 import type { Budget, Pod } from './workload-facts.ts';
 import { idOf } from './workload-facts.ts';
@@ -31,7 +32,7 @@ export function judgeEviction(pod: Pod, { budgets, canWait }: Eviction): Concern
     return blocked(`it has several disruption budgets (${budgets.map(({ name }) => name).join(' and ')}), and the API never evicts such a pod. Keep only one of them`);
   const budget = countingBudget(pod, budgets);
   if (budget === undefined || allowedBy(budget, canWait && pod.fault === undefined) > 0) return undefined;
-  const counts = `needs ${budget.desiredHealthy} ready pods and has ${budget.currentHealthy}`;
+  const counts = `needs ${count(budget.desiredHealthy, 'ready pod')} and has ${budget.currentHealthy}`;
   if (pod.isReady)
     return blocked(
       `its disruption budget ${budget.name} allows no disruption now: it ${counts}. Add a replica, or change the budget, unless an operator lifts it after the cordon`,

@@ -160,6 +160,11 @@ describe('data', () => {
     expect(losses({ pods }, drain)).toEqual(like(/web-1 \[-\] its emptyDir tsdb/, /prometheus-0 \[data-loss\]/));
   });
 
+  it('in /tmp is not worth a word', () => {
+    const spec = { volumes: [{ name: 'tmp', emptyDir: {} }], containers: [{ volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }] }] };
+    expect(losses({ pods: [podJson('metrics-1', 'w-1', { spec })] }, drain)).toEqual([]);
+  });
+
   it('of a backup is lost for nodes that the file does not have', () => {
     const { volumes } = factsOf({ volumes: ['w-1', 'w-2', 'w-3'].map((node) => localVolumeJson(`on-${node}`, node)) });
     const saved = { nodes: { 'w-1': '10.0.0.1', 'w-2': '10.0.0.2', 'w-3': '10.0.0.3' }, volumes, pods: [{ name: 'shop/bare', node: 'w-1', hasOwner: false }] };

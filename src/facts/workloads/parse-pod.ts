@@ -14,6 +14,7 @@ export interface MetadataJson {
 
 interface ContainerJson {
   readonly restartPolicy?: string;
+  readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
   readonly resources?: { readonly requests?: Labels };
   readonly ports?: readonly { readonly hostPort?: number; readonly hostIP?: string; readonly protocol?: string }[];
 }
@@ -85,7 +86,7 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
     ...constraintsOf(spec, namespace),
     hostPorts: hostPortsOf(spec),
     claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
-    emptyDirs: volumes.flatMap((volume) => (volume.emptyDir === undefined || (volume.emptyDir.medium ?? '') !== '' ? [] : [volume.name])),
+    emptyDirs: emptyDirsOf(spec),
   };
 }
 
@@ -127,6 +128,12 @@ function requestsOf({ containers = [], initContainers = [], resources, overhead 
 function antiAffinityOf({ labelSelector, namespaces = [], namespaceSelector, topologyKey }: AntiAffinityJson, own: string): readonly AntiAffinity[] {
   const isOwn = namespaceSelector === undefined ? namespaces.length === 0 : Object.keys(namespaceSelector).length === 0;
   return labelSelector === undefined ? [] : [{ selector: labelSelector, namespaces: [...new Set([...namespaces, ...(isOwn ? [own] : [])])], topologyKey }];
+}
+
+/** Nobody expects files in memory or in `/tmp` to stay. */
+function emptyDirsOf({ volumes = [], containers = [] }: SpecJson): readonly string[] {
+  const temporary = containers.flatMap(({ volumeMounts = [] }) => volumeMounts.flatMap(({ name, mountPath }) => (mountPath === '/tmp' ? [name] : [])));
+  return volumes.flatMap(({ name, emptyDir }) => (emptyDir === undefined || (emptyDir.medium ?? '') !== '' || temporary.includes(name) ? [] : [name]));
 }
 
 function hostPortsOf({ containers = [] }: SpecJson): Pod['hostPorts'] {

@@ -73,7 +73,7 @@ export interface Pod {
   readonly hostPorts: readonly { readonly port: string; readonly address: string }[];
   /** Names of its PersistentVolumeClaims. */
   readonly claims: readonly string[];
-  /** Names of its emptyDir volumes on disk. */
+  /** Names of its emptyDir volumes on disk, except that for `/tmp`. */
   readonly emptyDirs: readonly string[];
 }
 
