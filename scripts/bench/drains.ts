@@ -27,19 +27,19 @@ interface Figures {
 
 /** Measures the plan of a minor upgrade, on simulated machines that answer at once. Throws if the time grows faster than it may. */
 export async function measureDrains(): Promise<object> {
-  const small = clusterOf(CONTROL_PLANES + 1, FROM);
-  const world = new SimWorld(small, new VirtualClock());
-  await applyOn(world, loadedOf(small));
   // The large one comes first, so that the small one does not pay for the compiler.
-  const many = await measure(world, MANY);
-  const few = await measure(world, FEW);
+  const many = await measure(MANY);
+  const few = await measure(FEW);
   const ratioOf = (part: keyof Figures): number => Math.round((10 * many[part].cpuMs) / few[part].cpuMs) / 10;
   const ratio = { plan: ratioOf('plan'), drains: ratioOf('drains') };
   if (Math.max(ratio.plan, ratio.drains) > MOST_RATIO) throw new Error(`${MANY} pods take too long, compared with ${FEW}: ${JSON.stringify(ratio)}`);
   return { runs: RUNS, pods: { [FEW]: few, [MANY]: many }, ratio };
 }
 
-async function measure(small: SimWorld, pods: number): Promise<Figures> {
+async function measure(pods: number): Promise<Figures> {
+  const first = clusterOf(CONTROL_PLANES + 1, FROM);
+  const small = new SimWorld(first, new VirtualClock());
+  await applyOn(small, loadedOf(first));
   const cluster = clusterOf(CONTROL_PLANES + pods / PODS_PER_WORKER, TO);
   const world = growWorld(small, cluster, `n-${CONTROL_PLANES + 1}`);
   const workers = cluster.nodes.flatMap(({ name, role }) => (role === 'worker' ? [name] : []));

@@ -102,7 +102,7 @@ it.each([
   ['stop', 1, false, true, /^pod default\/stop-db on stop: The disruption budget stop-db needs/m],
   ['leave', 0, true, true, /^kubewright: warning: going on despite pod default\/leave-db/m],
   ['delete', 0, true, false, /^kubewright: warning: deleting pod default\/delete-db/m],
-] as const)('podsThatStay: %s', (podsThatStay, exitCode, staysCordoned, stays, words) => {
+] as const)('podsThatStay: %s', (...[podsThatStay, exitCode, staysCordoned, stays, words]) => {
   create(node(podsThatStay));
   createProtected(`${podsThatStay}-db`);
   const ran = local.run(drain(podsThatStay, { timeoutSeconds: 2, podsThatStay }));

@@ -67,7 +67,6 @@ const GRACE_SECONDS = 30;
 export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
   const { name, namespace = '', labels = {}, finalizers = [] } = metadata;
   const controller = metadata.ownerReferences?.find((owner) => owner.controller === true);
-  const isDaemon = controller?.kind === 'DaemonSet' && controller.apiVersion === 'apps/v1';
   const { volumes = [] } = spec;
   return {
     namespace,
@@ -76,7 +75,7 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
     labels,
     created: metadata.creationTimestamp ?? '',
     controller: controller && { kind: controller.kind, name: controller.name },
-    sort: MIRROR in (metadata.annotations ?? {}) ? 'static' : isDaemon ? 'daemon' : 'plain',
+    sort: sortOf(metadata),
     ...stateOf(status),
     deleted: metadata.deletionTimestamp,
     finalizers,
@@ -88,6 +87,11 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
     claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
     emptyDirs: emptyDirsOf(spec),
   };
+}
+
+function sortOf({ annotations = {}, ownerReferences = [] }: MetadataJson): Pod['sort'] {
+  if (MIRROR in annotations) return 'static';
+  return ownerReferences.some(({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1') ? 'daemon' : 'plain';
 }
 
 function constraintsOf(
