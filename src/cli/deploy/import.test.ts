@@ -46,8 +46,8 @@ describe('import', () => {
       'cluster_name: prod.example\nupstream_dns_servers: [192.0.2.53]\ndns_min_replicas: 3\ndns_memory_limit: 1Gi',
       'coredns_external_zones: [{ zones: [a.example, "b.example:53"], nameservers: [192.0.2.54] }]',
     ];
-    const { text } = await imported({ 'hosts.ini': HOSTS, 'group_vars/k8s_cluster.yml': variables.join('\n') });
-    expect(parse(text).spec.dns).toEqual({
+    const { spec } = await imported({ 'hosts.ini': HOSTS, 'group_vars/k8s_cluster.yml': variables.join('\n') });
+    expect(spec?.['dns']).toEqual({
       domain: 'prod.example',
       replicas: 3,
       resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '1Gi' } },
@@ -103,8 +103,6 @@ describe('import', () => {
         kube_network_plugin  hosts.ini:10
       left out: kubewright does not install this add-on
         metallb_enabled  group_vars/k8s_cluster.yml:2
-      left out: kubewright always runs kube-proxy, in the mode iptables
-        kube_proxy_mode  group_vars/k8s_cluster.yml:3
       left out: spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are
         enable_nodelocaldns  group_vars/k8s_cluster.yml:4
       note: cp-1, w-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
@@ -114,6 +112,32 @@ describe('import', () => {
       line 29: TODO: fill in address. The host has no ip. kubectl get nodes -o wide shows the address
       "
     `);
+  });
+
+  it('converts kube-proxy, the address of the API, dual stack and other settings', async () => {
+    const { text, spec, report } = await imported({
+      'hosts.ini': HOSTS.replace('[kube_node]\n', '[kube_node]\ncp-1 ip6=2001:db8::1\n').replace('w-1 ', 'w-1 ip6=2001:db8::2 '),
+      'group_vars/all.yml': [
+        'kube_network_plugin: flannel',
+        'kube_proxy_strict_arp: true',
+        'kube_proxy_metrics_bind_address: 0.0.0.0:10249',
+        'kube_scheduler_bind_address: "::"',
+        'kube_vip_enabled: true',
+        'kube_vip_address: 192.0.2.100',
+        'ipv6_stack: true',
+        'kube_pods_subnet_ipv6: fd85:ee78:d8a6:8607::1:0000/112',
+        'kube_service_addresses_ipv6: fd85:ee78:d8a6:8607::1000/116',
+      ].join('\n'),
+    });
+    expect(text).not.toContain('TODO');
+    expect(spec).toMatchObject({
+      endpoint: { virtualAddress: '192.0.2.100' },
+      controlPlane: { schedulable: true, scheduler: { extraArgs: { 'bind-address': '::' } } },
+      kubeProxy: { mode: 'ipvs', config: { metricsBindAddress: '0.0.0.0:10249', ipvs: { strictARP: true } } },
+      network: { ipv6: { serviceCIDR: 'fd85:ee78:d8a6:8607::1000/116' } },
+      nodes: [{ ipv6Address: '2001:db8::1' }, { ipv6Address: '2001:db8::2' }],
+    });
+    expect(report).toMatch(/so the file has its default range\n +kube_pods_subnet_ipv6/);
   });
 
   it('keeps an unsupported version, with a TODO above it', async () => {
@@ -159,19 +183,19 @@ describe('import', () => {
       'host_vars/w-1.yml': 'kubelet_max_pods: 50\nnode_labels: { rack: 7, kubernetes.io/os: linux }\nnode_taints: ["gpu=:NoSchedule"]',
     });
     expect(spec?.['controlPlane']).toEqual({
-      certSANs: ['192.0.2.100', 'api.example.com'],
+      certSANs: ['api.example.com'],
       apiServer: { extraArgs: { 'enable-admission-plugins': 'NodeRestriction,AlwaysPullImages', 'max-requests-inflight': 800 } },
       etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } },
     });
     expect(spec).toMatchObject({
+      endpoint: { external: '192.0.2.100:8443' },
       registries: { 'docker.io': { mirrors: ['https://mirror.example.com'] } },
       proxy: { httpProxy: 'http://proxy.example.com:3128', noProxy: ['a.example.com', 'b.example.com'] },
       kubelet: { config: { systemReserved: { memory: '1Gi' } } },
       nodes: [{ name: 'cp-1' }, { labels: { rack: '7' }, taints: ['gpu=:NoSchedule'], kubelet: { config: { maxPods: 50 } } }],
     });
     expect(text).not.toContain('TODO');
-    for (const part of ['extra_args (advertise-address)  group_vars/all.yml:1', 'ssl_keys (item 1)', 'loadbalancer_apiserver (port)', 'node_labels (kubernetes.io/os)'])
-      expect(report).toContain(part);
+    for (const part of ['extra_args (advertise-address)  group_vars/all.yml:1', 'ssl_keys (item 1)', 'node_labels (kubernetes.io/os)']) expect(report).toContain(part);
   });
 
   it('carries over kernel settings, runtimes and data folders', async () => {

@@ -7,6 +7,7 @@ import { differencesOf } from './differences.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
 import { draftNodes, isControlPlane } from './draft-nodes.ts';
+import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh } from './draft-ssh.ts';
 import { Draft } from './draft.ts';
 import type { LeftOut } from './left-out.ts';
@@ -47,6 +48,8 @@ export function convertInventory(inventory: Inventory, files: VariableFiles, { p
   draftNodes(draft, nodes);
   draftSsh(draft, nodes, bastion);
   draftComponents(draft, nodes, first, etcd);
+  draftKubeProxy(draft, first);
+  draftDualStack(draft, nodes, first);
   draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
   const effective = new Set([...nodes.flatMap((node) => node.effective()), ...etcd.effective().filter(({ name }) => name.startsWith('etcd_'))]);

@@ -9,6 +9,7 @@ const MOST_NAMES = 10;
 export function differencesOf(machines: readonly Machine[], first: Machine): readonly string[] {
   const isNode = ({ groups }: Machine): boolean => groups.has('k8s_cluster');
   const isMember = (machine: Machine): boolean => (first.peek('etcd_deployment_type') === 'kubeadm' ? isControlPlane(machine) : machine.groups.has('etcd'));
+  const isOpen = (machine: Machine): boolean => isControlPlane(machine) && machine.groups.has('kube_node');
   const hasOtherAccess = (node: Machine): boolean => typeof node.peek('access_ip') === 'string' && node.peek('access_ip') !== (node.peek('ip') ?? node.peek('ansible_host'));
   const about = (test: (machine: Machine) => boolean, words: string): readonly string[] => {
     const names = machines.filter(test).map(({ name }) => name);
@@ -24,10 +25,12 @@ export function differencesOf(machines: readonly Machine[], first: Machine): rea
     ...about((each) => isMember(each) && !isNode(each), 'only etcd runs here, so these hosts are not in spec.nodes. kubewright runs etcd on the control planes'),
     ...about((each) => isMember(each) && isNode(each) && !isControlPlane(each), 'etcd runs on a worker. kubewright runs etcd only on control planes'),
     ...about((each) => isControlPlane(each) && !isMember(each), 'no etcd member runs here. kubewright runs one on every control plane'),
-    ...about((each) => isControlPlane(each) && each.groups.has('kube_node'), 'applications may run on these control planes. kubewright taints control planes'),
+    ...about(
+      (each) => isOpen(each) && !machines.filter(isControlPlane).every(isOpen),
+      'applications may run only on these control planes. spec.controlPlane.schedulable opens all',
+    ),
     ...about((each) => !isNode(each) && !isMember(each) && !each.groups.has('ungrouped'), 'in no group of the cluster, so not in spec.nodes'),
     ...ifSo(ungrouped > 0, `${count(ungrouped, 'host')} without a group: not in spec.nodes`),
-    ...ifSo(first.peek('kube_proxy_mode') !== 'iptables', 'kube_proxy_mode is not iptables (Kubespray uses ipvs by default). kubewright uses only iptables'),
     ...ifSo(
       isTrue(first.peek('enable_nodelocaldns')),
       'the cluster has a DNS cache on each node (enable_nodelocaldns). kubewright installs none. If you install one, write its address into spec.dns.clusterDNS',

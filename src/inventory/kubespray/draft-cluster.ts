@@ -19,7 +19,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   else draft.set(versionPath, withText(version, plainVersion), 'needed');
   draftNetwork(draft, first);
   draftDns(draft, first);
-  draftCertSans(draft, first);
+  draftEndpoint(draft, first);
   draftProxy(draft, first);
   for (const registry of draft.itemsOf(first.take('containerd_registries_mirrors'))) draftMirrors(draft, registry);
   const metrics = first.take('metrics_server_enabled');
@@ -44,15 +44,20 @@ function draftNetwork(draft: Draft, first: Machine): void {
   draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
 }
 
-function draftCertSans(draft: Draft, first: Machine): void {
-  const balancer = draft.entriesOf(first.take('loadbalancer_apiserver'));
-  for (const [key, found] of balancer) if (key !== 'address') draft.leave(found, 'nodes of kubewright reach the API through a local proxy, not through a load balancer');
-  const names = [
-    first.take('apiserver_loadbalancer_domain_name'),
-    balancer.find(([key]) => key === 'address')?.[1],
-    isTrue(first.peek('kube_vip_enabled')) ? first.take('kube_vip_address') : undefined,
-    ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys')),
-  ].filter((name) => name !== undefined);
+/** The addresses for people. Nodes use their own proxies, whatever they used before. */
+function draftEndpoint(draft: Draft, first: Machine): void {
+  const balancer = new Map(draft.entriesOf(first.take('loadbalancer_apiserver')));
+  const virtual = isTrue(first.peek('kube_vip_enabled')) ? first.take('kube_vip_address') : undefined;
+  if (virtual !== undefined) first.take('kube_vip_enabled');
+  draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
+  const address = virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
+  const name = first.take('apiserver_loadbalancer_domain_name');
+  const [host, port] = [name ?? address, textOf(balancer.get('port')?.value) ?? '6443'];
+  draft.set(['spec', 'endpoint', 'external'], host && withText(host, (text) => (port === '6443' ? text : `${text}:${port}`)));
+  draftCertSans(draft, [...(name === undefined || address === undefined ? [] : [address]), ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys'))]);
+}
+
+function draftCertSans(draft: Draft, names: readonly Found[]): void {
   const seen = new Set<Found['value']>();
   for (const name of names) {
     if (!seen.has(name.value)) draft.set(['spec', 'controlPlane', 'certSANs'], name, 'item');

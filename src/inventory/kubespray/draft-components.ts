@@ -32,10 +32,12 @@ const ETCD: Names = {
   'snapshot-count': 'etcd_snapshot_count',
   'auto-compaction-retention': 'etcd_compaction_retention',
   'max-request-bytes': 'etcd_max_request_bytes',
+  'listen-metrics-urls': 'etcd_listen_metrics_urls',
 };
 const KUBELET_NUMBERS: Names = { maxPods: 'kubelet_max_pods', podPidsLimit: 'kubelet_pod_pids_limit', readOnlyPort: 'kube_read_only_port' };
 /** Components, by the word for them in the names of variables. */
 const COMPONENTS: Names = { apiServer: 'apiserver', controllerManager: 'controller', scheduler: 'scheduler' };
+const BIND_ADDRESSES: Names = { controllerManager: 'kube_controller_manager_bind_address', scheduler: 'kube_scheduler_bind_address' };
 
 /** Writes flags and configuration of the components. A value that differs between nodes goes below each node. */
 export function draftComponents(draft: Draft, nodes: readonly Machine[], first: Machine, etcd: Machine): void {
@@ -44,12 +46,12 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], first: 
     ['spec', 'controlPlane'],
     placed.filter(({ node }) => isControlPlane(node)).map(({ node, path }) => [path, flagsOf(draft, node)]),
   );
+  if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node'))) draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
   for (const [flag, name] of Object.entries(ETCD)) draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], etcd.take(name));
   draft.spread(
     ['spec'],
     placed.map(({ node, path }) => [path, kubeletOf(draft, node)]),
   );
-  draft.set(['spec', 'kubeProxy', 'config', 'metricsBindAddress'], first.take('kube_proxy_metrics_bind_address'));
   for (const [gate, found] of gatesOf(draft, first, 'kube_proxy')) draft.set(['spec', 'kubeProxy', 'config', 'featureGates', gate], found);
 }
 
@@ -58,6 +60,7 @@ function flagsOf(draft: Draft, node: Machine): readonly Setting[] {
   return Object.entries(COMPONENTS).flatMap(([component, word]) => {
     const flags = new Map([
       ...Object.entries(component === 'apiServer' ? ofApiServer : {}).map(([flag, name]) => [flag, joined(node.take(name))] as const),
+      ['bind-address', node.take(BIND_ADDRESSES[component] ?? 'kube_apiserver_bind_address')] as const,
       ['feature-gates', joined(gateListOf(node, `kube_${word}`))] as const,
       ...draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`)),
     ]);

@@ -19,8 +19,8 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^access_ip$/, 'kubewright has one address for each node'],
   [/^kube_encrypt/, 'kubewright encrypts Secrets in new clusters, with its own key'],
   [/^auto_renew_certificates/, 'kubewright apply renews certificates'],
-  [/ipv6|^ip6$|dual_stack/, 'kubewright supports only IPv4'],
-  [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'kubewright always runs kube-proxy, in the mode iptables'],
+  [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
+  [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
   [/^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/, 'nodes of kubewright reach the API through a local proxy, not through a load balancer'],
   [/^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/, 'kubewright has no settings for network plugins'],
   [
