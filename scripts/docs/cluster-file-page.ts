@@ -11,7 +11,7 @@ const INTRODUCTION = `A cluster file is one YAML document. kubewright checks all
 - The file contains no secrets. Name the place of a secret with \`{ fromFile: PATH }\` or \`{ fromEnv: NAME }\`. kubewright reads it on your workstation.
 - Paths of files are absolute, start with \`~/\`, or are relative to the cluster file.
 
-[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only the required keys. [\`examples/three-control-planes.yaml\`](../examples/three-control-planes.yaml) shows every key.`;
+[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only the required keys. [\`examples/three-control-planes.yaml\`](../examples/three-control-planes.yaml) shows every key. There are also a [home lab](../examples/home-lab.yaml), a [company cluster](../examples/company.yaml) and an [offline cluster](../examples/offline.yaml).`;
 
 /** `docs/cluster-file.md`: every key, the scope of flags and fields, and every problem that a file can have. */
 export function clusterFilePage(): string {
@@ -21,7 +21,7 @@ export function clusterFilePage(): string {
     INTRODUCTION,
     `## Keys\n\n${keys()}\n\nThis version supports every patch release of Kubernetes ${minors.map(({ minor }) => minor).join(', ')}. \`kubewright versions\` lists them. New files have the newest one.`,
     settingScopes(),
-    `## Problems\n\nAn error ends the command with exit code 3. After a warning, the command continues.\n\n${problems()}`,
+    `## Problems\n\nAn error ends the command with exit code 3. After a warning or a notice, the command continues.\n\n${problems()}`,
   ].join('\n\n')}\n`;
 }
 
