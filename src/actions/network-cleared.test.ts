@@ -42,6 +42,13 @@ describe('the packet filter', () => {
     expect(root.read('restored').trim().split('\n')).toEqual(['*filter', ':KUBE-FORWARD - [0:0]', '-D INPUT -m mark --mark 0x1 -j KUBE-FORWARD', '-X KUBE-FORWARD', 'COMMIT']);
   });
 
+  it('loses the tables of kube-proxy with their rules, but keeps a shared table that has rules', () => {
+    for (const family of ['iptables', 'ip6tables']) for (const backend of ['nft', 'legacy']) root.lacks(`${family}-${backend}-save`);
+    root.standIn('nft', `[ "$1" != list ] || echo 'ip daddr 10.96.0.1 accept'`);
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/filter', 'ip/kube-proxy', 'ip6/kube-proxy'] })]).exitCode).toBe(0);
+    expect(root.calls().filter((call) => call.includes('delete'))).toEqual(['nft delete table ip kube-proxy', 'nft delete table ip6 kube-proxy']);
+  });
+
   it('loses the chains that a drain has made since the plan, but not similar ones from before the cluster', () => {
     const [endpoint, pod, earlier] = ['KUBE-SEP-IT2ZTR26TO4XFPTO', 'KUBE-POD-FW-7QKZC4HH3RXWJQ5N', 'KUBE-SVC-NPX46M4PTMTKRN6Y'];
     put(root.at('rules'), `*filter\n${[endpoint, pod, earlier, 'KUBE-FW-MINE'].map((chain) => `:${chain} - [0:0]\n`).join('')}COMMIT\n`);

@@ -15,7 +15,7 @@ let texts: readonly string[];
 
 beforeAll(async () => {
   const { planned, outcome } = await applyOn(world, loadedOf(cluster));
-  expect(outcome?.failed).toEqual([]);
+  if (outcome?.failed.length !== 0) throw new Error(`the deployment failed: ${JSON.stringify(outcome?.failed)}`);
   texts = Object.values(planned.plan.texts);
 }, 60_000);
 

@@ -110,9 +110,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     }),
     kubeletConfig: sharedSettings(spec.kubelet.config),
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
-    ...(spec.kubeProxy.mode !== undefined && { kubeProxyMode: spec.kubeProxy.mode }),
-    ...(controlPlane.schedulable && { isSchedulable: true }),
-    ...(spec.monitoring.exposeMetrics && { exposesMetrics: true }),
+    ...resolveSwitches(spec),
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
     addons: Object.fromEntries(Object.entries(spec.addons).map(([key, { enabled }]) => [key, enabled])),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
@@ -123,6 +121,15 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...resolveMachines(spec),
     ...resolveWorkloadKeys(spec.rollout),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
+  };
+}
+
+/** Each is absent for its default, so that a cluster without these keys keeps its digest. */
+function resolveSwitches({ kubeProxy, controlPlane, monitoring }: ClusterFile['spec']): Pick<ClusterWide, 'kubeProxyMode' | 'isSchedulable' | 'exposesMetrics'> {
+  return {
+    ...(kubeProxy.mode !== undefined && { kubeProxyMode: kubeProxy.mode }),
+    ...(controlPlane.schedulable && { isSchedulable: true }),
+    ...(monitoring.exposeMetrics && { exposesMetrics: true }),
   };
 }
 

@@ -58,7 +58,7 @@ beforeAll(async () => {
 
 afterAll(() => clearLab(LAB));
 
-it('lets Prometheus scrape the four components on every node', () => untilAll(1));
+it('lets Prometheus scrape the four components on every node', () => expect(untilAll(1)).resolves.toBeUndefined());
 
 it('asks for a login at the scheduler and the controller manager', async () => {
   for (const target of withLogin()) expect(await read(worker, `curl -sk -o /dev/null -w '%{http_code}' https://${target}/metrics`), target).toBe('403');

@@ -6,7 +6,7 @@ import type { Classification } from '../../model/flag-table.ts';
 import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { FoundKey, KeySchema } from '../../spec/explain/find-key.ts';
 import { findKey, keysBelow, shownKey } from '../../spec/explain/find-key.ts';
-import { isKeyOfNodes, layersOf, placesOf, valuesOf } from '../../spec/explain/key-values.ts';
+import { layersOf, placesOf, valuesOf } from '../../spec/explain/key-values.ts';
 import type { ReadFile } from '../../spec/explain/key-values.ts';
 import { readDocument } from '../../spec/read-document.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
@@ -58,17 +58,21 @@ function valuesIn({ text, path, cluster }: LoadedCluster, key: FoundKey, name: s
   const names = read.file.spec.nodes.map((node) => node.name);
   const node = cluster.nodes.find((each) => each.name === name);
   if (name !== undefined && node === undefined) throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
-  const { shared, own } = placesOf(key);
+  const { shared } = placesOf(key);
   if (node?.role === 'worker' && shared?.[1] === 'controlPlane') return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
   // The whole list of nodes, or the whole file, is no value that helps anybody.
   if (key.path.length < 2 || shownKey(key.path) === 'spec.nodes') return { values: [], notes: [] };
   const layers = layersOf(key, read, name === undefined ? undefined : names.indexOf(name));
   const values = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
-  if (name !== undefined || own === undefined) return { values, notes: values.length === 0 ? [NOT_SET] : [] };
-  const hasOwn = (index: number): boolean => valuesOf(key, layersOf(key, read, index)).some(({ from }) => from === 'node' || from === 'pool');
-  const others = names.filter((_, index) => hasOwn(index));
+  const others = name === undefined ? nodesWithOwnValue(key, read) : [];
   if (others.length > 0) return { values, notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`] };
-  return { values, notes: values.length === 0 ? [isKeyOfNodes(key) ? 'no node sets it' : NOT_SET] : [] };
+  return { values, notes: values.length === 0 ? [NOT_SET] : [] };
+}
+
+function nodesWithOwnValue(key: FoundKey, read: ReadFile): readonly string[] {
+  if (placesOf(key).own === undefined) return [];
+  const hasOwn = (index: number): boolean => valuesOf(key, layersOf(key, read, index)).some(({ from }) => from === 'node' || from === 'pool');
+  return read.file.spec.nodes.flatMap(({ name }, index) => (hasOwn(index) ? [name] : []));
 }
 
 const NOT_SET = 'the file does not set it, so the default applies';

@@ -37,10 +37,11 @@ it("reads kubewright's rules, and those of the user that admit the same packets"
   writeFileSync(root.at('policies'), POLICIES);
   writeFileSync(root.at('ufw.conf'), 'ENABLED=yes\n');
   writeFileSync(root.at('user.rules'), TUPLES.map((tuple) => `### tuple ### ${tuple}\n`).join(''));
+  writeFileSync(root.at('user6.rules'), `### tuple ### allow udp 8472 ::/0 any 2001:db8::21 in ${UFW_MARK}\n`);
   const script = MACHINE_STATE.replaceAll('/etc/ufw/', `${root.path}/`);
   const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin` } });
   expect(parseMachineState(stdout).firewalls).toEqual({
     firewalld: { own: ['2379/tcp from 10.0.0.11', 'forward to 10.244.0.0/16'], others: [] },
-    ufw: { own: ['8472/udp from 10.0.0.0/24', 'forward from 10.244.0.0/16'], others: ['6443/tcp from 0.0.0.0/0'] },
+    ufw: { own: ['8472/udp from 10.0.0.0/24', '8472/udp from 2001:db8::21', 'forward from 10.244.0.0/16'], others: ['6443/tcp from 0.0.0.0/0'] },
   });
 });

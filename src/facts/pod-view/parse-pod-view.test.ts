@@ -18,6 +18,12 @@ function shown(podView: PodViewFacts, node: string): readonly string[] {
 }
 
 describe('parseInside', () => {
+  it('judges answers over IPv6: any probe pod for the service, and the right one for a peer', () => {
+    const reply = Buffer.from(JSON.stringify({ responses: ['probe-aaaa1'] })).toString('base64');
+    const asked = `cp-1|service6|0|${reply}\ncp-1|peer6 w-1|0|${reply}\n`;
+    expect(shown(facts(podViewWell, { asked }), 'cp-1')).toEqual(['right service true: probe-aaaa1', 'wrong peer w-1 true: probe-aaaa1']);
+  });
+
   it('reads pods and whether they are ready', () => {
     const { probePods, dnsPods } = facts(podViewWell);
     expect(probePods.map(({ node, name, isReady }) => [node, name, isReady])).toEqual([

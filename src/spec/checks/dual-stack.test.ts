@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { partsOfRule, rulesFor } from '../../model/firewall-rules.ts';
 import { loadCluster } from '../load-cluster.ts';
 import { clusterText, controlPlane, loadOptions } from '../testing/cluster-texts.ts';
 
@@ -27,4 +28,22 @@ it('knows an address in any spelling', () => {
   expect(codesOf('', { addresses: ['fe80::1'] })).toEqual(['address-unusable']);
   expect(codesOf('', { spec: 'kubelet: { config: { tracing: { endpoint: "[2001:db8:0::12]:4317" } } }' })).toEqual(['node-address-in-cluster-scope']);
   expect(codesOf('', { spec: `controlPlane: { certSANs: ["${TWO}"] }` })).toEqual(['san-of-node']);
+});
+
+it('gives the firewalls rules for both families', () => {
+  const spec = 'network: { ipv6: {} }\nmachines: { firewall: open, nodeNetworks: ["2001:DB8::/32"] }';
+  const nodes = [controlPlane(1, `ipv6Address: "${ONE}"`), controlPlane(2, 'ipv6Address: "fd00:1::12"')];
+  const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  const { wide } = result.cluster;
+  const ports = [{ port: 8472, protocol: 'udp', owner: 'vxlan', on: 'all', from: 'all' }] as const;
+  const rules = rulesFor('worker', { ...wide, ports }, wide.machines!.firewall!, []);
+  expect(rules.filter((rule) => rule.includes(':') && !rule.startsWith('7444'))).toEqual([
+    '8472/udp from 2001:db8::/32',
+    '8472/udp from fd00:1::12',
+    'forward from fd00:10:244::/56',
+    'forward to fd00:10:244::/56',
+    'forward to fd00:10:96::/112',
+  ]);
+  expect(rules.filter((rule) => partsOfRule(rule) === undefined)).toEqual([]);
 });

@@ -38,8 +38,6 @@ const NODES = ['spec', 'nodes', ANY_ITEM];
 const startsWith = (path: DocumentPath, start: DocumentPath): boolean => start.every((part, index) => path[index] === part);
 const exists = (path: DocumentPath): boolean => schemaAt(clusterFileSchema, path) !== undefined;
 
-export const isKeyOfNodes = ({ path }: FoundKey): boolean => startsWith(path, NODES);
-
 /** The path of the same setting for the whole cluster, and below a node or a pool. Each is undefined if the setting cannot stand there. */
 export function placesOf({ path }: FoundKey): { readonly shared: DocumentPath | undefined; readonly own: DocumentPath | undefined } {
   const roots = [['spec', 'controlPlane'], ['spec']];
