@@ -18,6 +18,7 @@ describe('help', () => {
       "USAGE
         kubewright init
         kubewright import INVENTORY
+        kubewright explain KEY
         kubewright plan
         kubewright apply
         kubewright node add|remove|replace|move ...
@@ -123,7 +124,7 @@ describe('help', () => {
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
            --check                    only check the machines
-           --allow CODE[=NODE]...     continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE [several times, or with ","]
+           --allow CODE[=NODE]...     continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss [several times, or with ","]
            --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
            --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
            --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
+import { DUAL_STACK_PROGRAMS, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const KERNEL = [
   ...['*filter', ':INPUT ACCEPT [0:0]', ':KUBE-SERVICES - [0:0]', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-OLD - [0:0]'],
@@ -22,6 +22,9 @@ beforeAll(() => {
   for (const [name, text] of Object.entries(POLICY_PROGRAMS)) put(`programs/${name}`, text.replaceAll('/run/policies', root));
   put('backend/iptables-save', `#!/bin/sh\ncat <<'END'\n${KERNEL.join('\n')}\nEND\n`);
   put('backend/iptables-restore', `#!/bin/sh\necho "$*" > ${root}/words; cat > ${root}/restored\n`);
+  put('programs/ip6tables-restore', DUAL_STACK_PROGRAMS['ip6tables-restore'].replaceAll('/run/policies', root));
+  put('backend/ip6tables-save', '#!/bin/sh\n');
+  put('backend/ip6tables-restore', `#!/bin/sh\ncat > ${root}/restored6\n`);
   put('backend/iptables', '#!/bin/sh\nprintf \'%s\\n\' "$@"\n');
   put('real/xtables-nft-multi', `#!/bin/sh\nname=$1; shift; exec "${root}/backend/$name" "$@"\n`);
   // The wrappers of upstream's image, on a read-only root.
@@ -30,7 +33,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-const run = (program: keyof typeof POLICY_PROGRAMS, args: readonly string[], input = ''): readonly string[] =>
+const run = (program: keyof typeof DUAL_STACK_PROGRAMS, args: readonly string[], input = ''): readonly string[] =>
   execFileSync(join(root, 'programs', program), args, { input, encoding: 'utf8', env: { PATH: `${root}/programs:${root}/real:${process.env['PATH'] ?? ''}` } })
     .trim()
     .split('\n');
@@ -38,6 +41,13 @@ const run = (program: keyof typeof POLICY_PROGRAMS, args: readonly string[], inp
 it('shows kube-router only its own chains and sets', () => {
   expect(run('iptables-save', ['-t', 'filter'])).toEqual([KERNEL[0], KERNEL[3], KERNEL[4], KERNEL[7], KERNEL[8]]);
   expect(run('ipset', ['save'])).toEqual(['create KUBE-SRC-A hash:ip', 'add KUBE-SRC-A 10.0.0.1']);
+});
+
+it('gives IPv6 rules the names that their sets have, and lets pods find their neighbors', () => {
+  const rule = (prefix: string): string => `-A KUBE-NWPLCY-A -m set --match-set ${prefix}KUBE-SRC-A src -m set --match-set inet6:KUBE-DST-A dst -j RETURN`;
+  run('ip6tables-restore', [], ['*filter', ':KUBE-POD-FW-A - [0:0]', rule(''), 'COMMIT', ''].join('\n'));
+  const neighbors = [135, 136].map((type) => `-I KUBE-POD-FW-A 1 -p ipv6-icmp -m icmp6 --icmpv6-type ${type} -j RETURN`);
+  expect(readFileSync(join(root, 'restored6'), 'utf8').trim().split('\n')).toEqual(['*filter', ':KUBE-POD-FW-A - [0:0]', rule('inet6:'), ...neighbors, 'COMMIT']);
 });
 
 it('has it replace only these, without the rule that would overrule others, and with comments that the kernel takes', () => {

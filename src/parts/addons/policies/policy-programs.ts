@@ -39,26 +39,39 @@ ${further}  /^COMMIT/ { for (chain in gone) print ":" chain " - [0:0]"; for (cha
 `,
 });
 
-/** `sets` is a pattern for the names of kube-router's sets. */
-const ipsetOf = (sets: ClusterScoped<string>) => text`#!/bin/sh
+const IPSET = constant(`#!/bin/sh
 PATH=\${PATH#*:}
 [ "$1" = save ] || exec ipset "$@"
 saved=$(ipset save) || exit
-printf '%s\\n' "$saved" | grep -E '^(create|add) ${sets}' || :
-`;
+printf '%s\\n' "$saved" | grep -E '^(create|add) KUBE-(SRC|DST)-' || :
+`);
+
+/**
+ * With two families, kube-router 2.1 keeps two copies of all sets that it has seen, and writes both back. The stale copy may then win. So it sees no sets at all, and this program
+ * removes those that no rule uses.
+ */
+const DUAL_STACK_IPSET = constant(`#!/bin/sh
+PATH=\${PATH#*:}
+[ "$1" = save ] || exec ipset "$@"
+for set in $(ipset list -terse | awk '$1 == "Name:" { name = $2 } $1 == "References:" && $2 == 0 && name ~ /^(inet6:)?KUBE-(SRC|DST)-/ { print name }'); do ipset destroy "$set" || :; done
+`);
 
 const [IPV4_SETS, ALL_SETS] = [constant('KUBE-(SRC|DST)-'), constant('(inet6:)?KUBE-(SRC|DST)-')];
 const IPV4 = programsOf(constant('iptables'), constant(''));
 
-/** A pod must find its neighbors, whatever its policies allow. ARP is not filtered either. kube-router 2.1 rejects these packets. */
-const NEIGHBORS = constant(`  /^:KUBE-POD-FW-/ { pods[substr($1, 2)] }
+/**
+ * Corrects two faults of kube-router 2.1. Its IPv6 sets have a prefix that its rules lack. And it rejects the packets with which a pod finds its neighbors, although ARP is not
+ * filtered either.
+ */
+const FOR_IPV6 = constant(`  { gsub(/--match-set KUBE-/, "--match-set inet6:KUBE-") }
+  /^:KUBE-POD-FW-/ { pods[substr($1, 2)] }
   /--icmpv6-type 13[56] -j RETURN/ { next }
   /^COMMIT/ { for (chain in pods) for (type = 135; type <= 136; type++) print "-I " chain " 1 -p ipv6-icmp -m icmp6 --icmpv6-type " type " -j RETURN" }
 `);
-const IPV6 = programsOf(constant('ip6tables'), NEIGHBORS);
+const IPV6 = programsOf(constant('ip6tables'), FOR_IPV6);
 
-export const POLICY_PROGRAMS = { iptables: IPV4.plain, 'iptables-save': IPV4.save, 'iptables-restore': IPV4.restore, ipset: ipsetOf(IPV4_SETS) };
-export const DUAL_STACK_PROGRAMS = { ...POLICY_PROGRAMS, ip6tables: IPV6.plain, 'ip6tables-save': IPV6.save, 'ip6tables-restore': IPV6.restore, ipset: ipsetOf(ALL_SETS) };
+export const POLICY_PROGRAMS = { iptables: IPV4.plain, 'iptables-save': IPV4.save, 'iptables-restore': IPV4.restore, ipset: IPSET };
+export const DUAL_STACK_PROGRAMS = { ...POLICY_PROGRAMS, ip6tables: IPV6.plain, 'ip6tables-save': IPV6.save, 'ip6tables-restore': IPV6.restore, ipset: DUAL_STACK_IPSET };
 
 const chainRemoval = (tool: ClusterScoped<string>) => text`xtables-nft-multi ${tool}-save -t filter | awk '
   function ours(name) { return name ~ /^KUBE-(ROUTER|POD-FW|NWPLCY)-/ }
