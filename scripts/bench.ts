@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { measureDrains } from './bench/drains.ts';
+import { measureAddons } from './bench/addons.ts';
 import { measureFloor } from './bench/floor.ts';
 import { measureLabSizes } from './bench/lab-sizes.ts';
 import { measureNodes } from './bench/nodes.ts';
@@ -15,6 +16,7 @@ const measurements: Readonly<Record<string, () => Promise<object>>> = {
   'start-up': measureStartUp,
   'plan-size': measurePlanSizes,
   drains: measureDrains,
+  addons: measureAddons,
   sharing: measureSharing,
   floor: measureFloor,
   'lab-sizes': measureLabSizes,

@@ -59,6 +59,23 @@ describe('the packet filter', () => {
     expect(root.read('restored').match(/(?<=^-X ).*/gm)).toEqual([endpoint, pod]);
   });
 
+  it.each([
+    ['Cilium', 'CILIUM_POST_nat', '/sys/fs/bpf/cilium'],
+    ['Calico', 'cali-INPUT', '/var/lib/calico'],
+  ])('loses the chains of %s, and only then its files', (_plugin, chain, path) => {
+    put(root.at('rules'), `*filter\n:${chain} - [0:0]\n-A INPUT -j ${chain}\nCOMMIT\n`);
+    for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
+    root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
+    root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
+    for (const program of ['rm', 'ip', 'ipset', 'umount']) root.standIn(program);
+    const removed = (chains: readonly string[]): boolean => {
+      expect(root.run([goal({ kind: 'network-cleared', links: [], chains, tables: [] })]).exitCode).toBe(0);
+      return root.calls().some((call) => call.startsWith('rm ') && call.includes(path));
+    };
+    expect([removed(['KUBE-FORWARD']), removed([chain])]).toEqual([false, true]);
+    expect(root.read('restored')).toContain(`-D INPUT -j ${chain}\n-X ${chain}`);
+  });
+
   it('loses the ipsets that rules of network policies named', () => {
     for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     root.standIn('nft');

@@ -1,11 +1,15 @@
 import type { MeansKind } from './kind.ts';
 import { absentKind } from './kinds/absent.ts';
+import { addonObjectAbsentKind, addonObjectsKind, addonReadyKind } from './kinds/addon-objects.ts';
+import { addonBegunKind, addonRecordedKind } from './kinds/addon-recorded.ts';
 import { adminLoginKind } from './kinds/admin-login.ts';
 import { apiClientsRestartedKind } from './kinds/api-clients-restarted.ts';
 import { caRotationEndedKind, saKeyRotationEndedKind } from './kinds/ca-rotation-ended.ts';
 import { casProvenKind } from './kinds/cas-proven.ts';
 import { controlPlaneCasKind } from './kinds/control-plane-cas.ts';
 import { etcdHandedOverKind } from './kinds/etcd-handed-over.ts';
+import { helmReleaseKind, helmReleaseAbsentKind } from './kinds/helm-release.ts';
+import { imagesReleasedKind } from './kinds/images-released.ts';
 import { kubeletCasKind } from './kinds/kubelet-cas.ts';
 import { newCasKind } from './kinds/new-cas.ts';
 import { podCasKind } from './kinds/pod-cas.ts';
@@ -93,6 +97,14 @@ import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
   absent: absentKind,
+  'addon-begun': addonBegunKind,
+  'addon-object-absent': addonObjectAbsentKind,
+  'addon-objects': addonObjectsKind,
+  'addon-ready': addonReadyKind,
+  'addon-recorded': addonRecordedKind,
+  'helm-release': helmReleaseKind,
+  'helm-release-absent': helmReleaseAbsentKind,
+  'images-released': imagesReleasedKind,
   'admin-login': adminLoginKind,
   'api-clients-restarted': apiClientsRestartedKind,
   'api-serving': apiServingKind,

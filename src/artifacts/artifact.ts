@@ -35,6 +35,7 @@ const componentOf = {
   'metrics-server': 'metrics-server',
   agnhost: 'agnhost',
   age: 'age',
+  helm: 'helm',
 } as const satisfies Readonly<Record<string, Component>>;
 
 /** A program, one file. */
@@ -45,7 +46,9 @@ export type ImageArchiveName = 'images-control-plane' | 'images-node' | 'images-
 export type ImageBaseName = 'image-base' | 'image-ipset';
 /** An archive of packages from the distribution, for machines that reach no mirror. */
 export type HostPackagesName = 'host-packages';
-export type ArtifactName = BinaryName | ImageArchiveName | ImageBaseName | HostPackagesName;
+/** The images of one chart or set of manifests. Only bundles for a cluster file have such archives. */
+export type AddonImagesName = 'images-addon';
+export type ArtifactName = BinaryName | ImageArchiveName | ImageBaseName | HostPackagesName | AddonImagesName;
 
 /** A file in the cache. */
 export interface Artifact {
@@ -103,11 +106,14 @@ export const etcdBridgeArtifacts: readonly ArtifactName[] = ['images-etcd-bridge
 /** Only for control planes that upload their snapshots of etcd. */
 export const uploadArtifacts: readonly ArtifactName[] = ['age'];
 
+/** Only for control planes of clusters with charts. Unlike the others, it is in a bundle or a lock only if the cluster file has charts. */
+export const chartArtifacts: readonly ArtifactName[] = ['helm'];
+
 /** Artifacts that not every cluster uses. Bundles and locks of earlier versions do not have them. */
 export const optionalArtifacts: readonly ArtifactName[] = [...policyArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts];
 
 /** An architecture that only workers have does not need these. */
-export const onlyForControlPlanes: readonly ArtifactName[] = [...controlPlaneArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts];
+export const onlyForControlPlanes: readonly ArtifactName[] = [...controlPlaneArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts, ...chartArtifacts];
 
 /** Everything that the machines of any cluster can get. */
 export const anyClusterArtifacts: readonly ArtifactName[] = [...clusterArtifacts, ...optionalArtifacts];

@@ -71,6 +71,7 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
     goUnit('go-etcd', modules.etcdBridgeModule(release)),
     archiveUnit('images-etcd-bridge', release),
     goUnit('go-age', modules.ageModule(release)),
+    goUnit('go-kubernetes', modules.helmModule(release)),
     hostPackagesUnit,
   ];
 }

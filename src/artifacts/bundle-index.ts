@@ -40,6 +40,8 @@ export const INDEX_FILE = 'kubewright-bundle.json';
 /** The same digests, in the format of `sha256sum --check`. */
 export const SUMS_FILE = 'SHA256SUMS';
 export const FILES = 'files';
+/** Charts and images of add-ons, with an index of their own. */
+export const ADDONS = 'addons';
 
 const SHA256 = /^[0-9a-f]{64}$/;
 

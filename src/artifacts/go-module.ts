@@ -184,3 +184,30 @@ export function kubeRouterModule({ versions }: Release): GoModule {
     packages: { 'kube-router': './program' },
   };
 }
+
+/** The versions that Kubernetes 1.36.3 has of libraries below its client. */
+const BELOW_CLIENT = {
+  [JSON_REFERENCE]: 'v0.20.2',
+  'github.com/go-openapi/jsonpointer': 'v0.21.0',
+  'github.com/go-openapi/swag': 'v0.23.0',
+  'github.com/mailru/easyjson': 'v0.7.7',
+  'github.com/spf13/pflag': 'v1.0.9',
+  'golang.org/x/net': 'v0.49.0',
+  'golang.org/x/oauth2': 'v0.34.0',
+  'golang.org/x/sys': 'v0.40.0',
+  'golang.org/x/term': 'v0.39.0',
+  'golang.org/x/text': 'v0.33.0',
+  'golang.org/x/time': 'v0.14.0',
+};
+
+/** It uses the libraries of Kubernetes 1.36.3, as kubectl does. Go has already compiled them, and they are the slowest part of Helm's build. */
+export function helmModule({ versions }: Release): GoModule {
+  const path = 'helm.sh/helm/v4';
+  const libraries = ['api', 'apiextensions-apiserver', 'apimachinery', 'apiserver', 'cli-runtime', 'client-go', 'component-base', 'kubectl'];
+  return {
+    requires: [...one(path, versions.helm), ...libraries.map((name) => ({ path: `k8s.io/${name}`, version: 'v0.36.3' }))],
+    replaces: Object.fromEntries(Object.entries(BELOW_CLIENT).map(([library, version]) => [library, { path: library, version }])),
+    packages: { helm: `${path}/cmd/helm` },
+    stamps: { [`${path}/internal/version.version`]: `v${versions.helm}` },
+  };
+}

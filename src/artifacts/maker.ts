@@ -13,7 +13,7 @@ import type { UpstreamSites } from './upstream/sites.ts';
 import { publicSites, sitesHere } from './upstream/sites.ts';
 import type { Trust } from './upstream/trust.ts';
 import { trustHere } from './upstream/trust.ts';
-import { publishedEtcd } from './upstream/published-file.ts';
+import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
 import { fileUnit, upstreamUnits } from './upstream/upstream-units.ts';
 
 /** Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files. A bundle contains artifacts from one of them. */
@@ -42,13 +42,20 @@ export function makerGraph(maker: MakerName, release: Release, options: MakerOpt
   return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }), hostPackagesUnit], platform);
 }
 
-/** How the source makes programs that run on the workstation. On macOS, these are only etcd's, from upstream. Undefined if it has none. */
+/** How the source makes programs that run on the workstation. On macOS, these are only etcd's, Helm and kubectl, from upstream. Undefined if it has none. */
 export function workstationGraph(maker: MakerName, release: Release, options: Omit<MakerOptions, 'architecture'> = {}): BuildGraph | undefined {
   const platform = workstationPlatform();
   if (platform?.os === 'linux') return makerGraph(maker, release, { ...options, architecture: platform.architecture });
   if (platform === undefined || maker === 'go') return undefined;
   const { root = cacheRoot(), sites = sitesHere(), trust = trustHere(sites, root), clock } = options;
-  return buildGraph(release, root, [fileUnit(publishedEtcd(release.versions.etcd, platform, publicSites), { sites, trust, root, clock })], platform);
+  const { etcd, helm, kubernetes } = release.versions;
+  const files = [publishedEtcd(etcd, platform, publicSites), publishedHelm(helm, platform), publishedKubectl(kubernetes, platform)];
+  return buildGraph(
+    release,
+    root,
+    files.map((file) => fileUnit(file, { sites, trust, root, clock })),
+    platform,
+  );
 }
 
 /** All artifacts that a source may have to provide for clusters. */

@@ -6,7 +6,7 @@ import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { Artifact } from './artifact.ts';
 import type { BundleIndex, BundledArtifact } from './bundle-index.ts';
-import { FILES, INDEX_FILE, SUMS_FILE, bundleIndex, bundledPath, indexText, parseIndex, sumsText } from './bundle-index.ts';
+import { FILES, INDEX_FILE, SUMS_FILE, bundleIndex, bundledPath, indexText, parseIndex, sumsText, ADDONS } from './bundle-index.ts';
 import { systemWords } from '../util/system-words.ts';
 import { fileSha256 } from './content-digest.ts';
 import { gunzipFile, gzipFile } from './gzip-file.ts';
@@ -51,7 +51,7 @@ export async function writeBundle(order: BundleOrder, { signal, onProgress }: Bu
 /** Removes an index with other content first. Until the folder is complete again, it is not a bundle. */
 async function beginIn(directory: string, wanted: BundleIndex, isCompressed: boolean): Promise<void> {
   const names = await namesIn(directory);
-  const unexpected = names.find((name) => ![FILES, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
+  const unexpected = names.find((name) => ![FILES, ADDONS, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
   if (unexpected !== undefined)
     throw new AppError('local-file', `${directory} contains ${unexpected}, which is not part of a bundle; nothing was written`, { hint: 'name an empty or new directory' });
   const found = names.includes(INDEX_FILE) ? parseIndex(await readFile(join(directory, INDEX_FILE), 'utf8')) : undefined;

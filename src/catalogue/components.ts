@@ -14,6 +14,7 @@ export const components = {
   'cni-plugins': '1.9.1',
   crictl: '1.36.0',
   age: '1.3.1',
+  helm: '4.2.4',
   flannel: '0.28.4',
   'flannel-cni-plugin': '0.9.1',
   // For source `go`. Source `upstream` has a newer one (`upstreamPolicy`).

@@ -16,6 +16,7 @@ export type Component =
   | 'crictl'
   /** Encrypts backups on nodes that upload them. */
   | 'age'
+  | 'helm'
   | 'flannel'
   | 'flannel-cni-plugin'
   | 'kube-router'

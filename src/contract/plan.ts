@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
+import { addonChangeSchema } from './addon-change.ts';
 import { API_VERSION, headerOf } from './header.ts';
 import { nodeWorkloadsSchema } from './workloads.ts';
 
@@ -79,7 +80,10 @@ const changes = z.array(change).readonly().optional().describe('differences betw
 const allow = z.array(z.string()).readonly().optional().describe('values of `--allow` that `apply` needs for this plan');
 const workloads = z.array(nodeWorkloadsSchema).readonly().optional().describe('what happens to the pods and volumes of nodes that are drained, removed or restarted');
 
-export const planSchema = z.strictObject({ ...headerOf('Plan'), digest, ...body, sendsBytes, sharesBytes, stages, changes, allow, workloads });
+/** Not part of the digest, because live objects change during a run. The steps have the digests of the add-ons' files. */
+const addons = z.array(addonChangeSchema).readonly().optional().describe('changes of add-ons, compared with their live objects; absent if there are none');
+
+export const planSchema = z.strictObject({ ...headerOf('Plan'), digest, ...body, sendsBytes, sharesBytes, stages, changes, addons, allow, workloads });
 
 export type PlanJson = z.infer<typeof planSchema>;
 export type ChangeJson = z.infer<typeof change>;

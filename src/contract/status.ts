@@ -83,6 +83,15 @@ const lock = z.strictObject({
   expires: z.string(),
   ended: z.literal(true).optional().describe('the run was on this workstation and has ended. The lock expires by itself'),
 });
+const addon = z.strictObject({
+  name: z.string(),
+  type: z.enum(['chart', 'manifests']),
+  namespace: z.string(),
+  version: z.string().describe('of the installed chart; empty for manifests'),
+  inFile: z.boolean(),
+  state: z.enum(['healthy', 'unhealthy', 'unfinished', 'absent', 'handed-over', 'unknown']),
+  problems: z.array(z.string()).readonly(),
+});
 const unseen = z.strictObject({ node: z.string().optional(), what: z.string(), why: z.string() });
 
 /** The answer of `status`. */
@@ -95,6 +104,7 @@ export const statusSchema = z.strictObject({
   endpoint: z.strictObject({ server: z.string(), apiServers: z.array(z.string()).readonly().describe('ready ones, by node name or address') }),
   nodes: z.array(node).readonly(),
   etcd: z.array(member).readonly(),
+  addons: z.array(addon).readonly().optional().describe('charts and manifests; absent if there are none, or if the API does not answer'),
   snapshotsEveryHours: z.int().optional().describe('from the cluster file; absent if control planes take no snapshots'),
   uploadsTo: z.string().optional().describe('from the cluster file: where control planes upload their snapshots'),
   lastRun: lastRun.nullable().describe('of this user on this workstation; null if there is none, or if unknown'),

@@ -40,6 +40,11 @@ export const errorCodes = {
     'fix the listed problems and run the command again',
   ),
   'cluster-file-missing': entry(exitCodes.invalidClusterFile, 'the cluster file does not exist', 'name one with -f FILE, or write one with kubewright init'),
+  'addon-invalid': entry(
+    exitCodes.invalidClusterFile,
+    'a chart or manifests cannot be read or rendered. Nothing was changed',
+    'fix the files or the values, and run the command again',
+  ),
   'inventory-invalid': entry(exitCodes.invalidClusterFile, 'a file of the inventory cannot be read, is too large, or has a mistake', 'fix the file and run the command again'),
   'host-unreachable': entry(exitCodes.unreachable, 'a machine is unreachable or rejected the login', 'check the address, the SSH key and the host key, then run the command again'),
   'sudo-refused': entry(exitCodes.unreachable, 'the login user of a machine cannot become root with sudo', 'read the message of sudo, then run the command again'),

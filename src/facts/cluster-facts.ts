@@ -3,6 +3,7 @@ import type { Fact } from '../plan/fact.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
 import type { ForeignObjects } from '../model/foreign.ts';
 import type { HostId } from '../plan/plan.ts';
+import type { AddonRecords } from './addons/addon-records.ts';
 import type { NodeRecord } from './node-record.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
@@ -136,4 +137,6 @@ export interface ClusterFacts {
   readonly bootstrapTokens: readonly BootstrapTokenFact[];
   /** Objects of add-ons. Absent if they were not read. */
   readonly objects?: AddonObjects;
+  /** Charts and manifests that kubewright has installed, by name. Absent if there are none. */
+  readonly addonRecords?: AddonRecords;
 }

@@ -1,5 +1,6 @@
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
+import type { AddonEntry } from './addon-entry.ts';
 import type { Cluster, ClusterNode } from './cluster.ts';
 
 /**
@@ -9,7 +10,20 @@ import type { Cluster, ClusterNode } from './cluster.ts';
 export function digestOfCluster(cluster: Cluster): string {
   // Reviewed plans contain digests in which add-ons stand next to the other settings.
   const { addons, ...wide } = cluster.wide;
-  return sha256(canonicalJson({ wide: { ...wide, ...addons }, nodes: cluster.nodes.map(plainNode), controlPlanes: cluster.controlPlanes.members }));
+  return sha256(
+    canonicalJson({
+      wide: { ...wide, ...addons },
+      nodes: cluster.nodes.map(plainNode),
+      controlPlanes: cluster.controlPlanes.members,
+      addons: cluster.addonEntries?.map(plainEntry),
+    }),
+  );
+}
+
+/** Without paths on the workstation. The steps of a plan have the digests of the files. */
+function plainEntry(entry: AddonEntry): object {
+  const { name, namespace, needs, from } = entry;
+  return { name, namespace, needs, ...(from.at === 'remote' && { chart: from.chart, version: from.version }), ...(entry.type === 'chart' && { values: entry.values }) };
 }
 
 function plainNode(node: ClusterNode): object {

@@ -1,3 +1,5 @@
+import type { AddonEntry } from './addon-entry.ts';
+import type { RegistryLogin, SecretSource } from './secret-source.ts';
 import type { ControlPlaneComponent } from './control-plane-components.ts';
 import type { AskedFeatures } from './features.ts';
 import type { Membership } from './membership.ts';
@@ -51,14 +53,6 @@ export interface Registry {
   readonly hasLogin: boolean;
   /** Certificates of a private CA, in PEM format. */
   readonly ca?: ClusterScoped<string>;
-}
-
-/** Where kubewright finds a secret when it needs it. The cluster file contains no secrets. */
-export type SecretSource = { readonly from: 'file'; readonly path: string } | { readonly from: 'environment'; readonly variable: string };
-
-export interface RegistryLogin {
-  readonly username: string;
-  readonly password: SecretSource;
 }
 
 export interface Taint {
@@ -129,7 +123,7 @@ export interface ClusterWide {
   /** The folder of the file's `--audit-log-path`. Absent if it has no such flag. */
   readonly auditLogFolder?: ClusterScoped<string>;
   readonly network: {
-    readonly plugin: 'flannel' | 'none';
+    readonly plugin: 'flannel' | 'cilium' | 'calico' | 'addon' | 'none';
     /** If absent, the cluster's defaults decide. */
     readonly policy?: 'enabled' | 'disabled';
     readonly podCIDR: ClusterScoped<string>;
@@ -214,6 +208,8 @@ export interface Cluster {
   readonly uploadLogin?: UploadLogin;
   /** Set if the file names files for control planes. `unread`: they are missing or wrong, so `wide` lacks them, and nothing may plan their flags. */
   readonly fileSources?: FileSources | 'unread';
+  /** Charts and manifests, each after those that it needs. Absent if there are none. Only the workstation reads their files. */
+  readonly addonEntries?: readonly AddonEntry[];
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */

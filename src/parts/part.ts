@@ -67,6 +67,8 @@ export interface AppliedPart extends Part {
 export interface NetworkPlugin extends AppliedPart, NetworkTraits {
   /** It does not enforce NetworkPolicies, so an add-on may do that. */
   readonly lacksPolicies: boolean;
+  /** An entry of `spec.addons` installs it. */
+  readonly isEntry?: true;
 }
 
 /** A part that the cluster file switches on and off. Its step is `cluster/NAME`. */

@@ -5,6 +5,7 @@ import { kubeProxy, kubeProxyFor } from './addons/kube-proxy/kube-proxy.ts';
 import { localProxy } from './endpoint/local-proxy.ts';
 import { stackedEtcd } from './etcd/stacked-etcd.ts';
 import { controlPlane, kubelet } from './kubernetes.ts';
+import { cilium, calico, addonPlugin, metalLb } from './network/chart-plugins.ts';
 import { flannel } from './network/flannel/flannel.ts';
 import { usersPlugin } from './network/users-plugin.ts';
 import type { Addon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
@@ -20,13 +21,15 @@ export interface Parts {
   /** Absent if components serve their metrics only on loopback. */
   readonly monitoring?: Part;
   readonly network: NetworkPlugin;
+  /** Presets that need something of the nodes. Entries of `spec.addons` install them. */
+  readonly presets?: readonly Part[];
   readonly dns: AppliedPart;
   readonly addons: readonly Addon[];
   /** Add-ons that are switched off. A plan removes them if kubewright has installed them. */
   readonly unwanted: readonly Addon[];
 }
 
-export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = { flannel, none: usersPlugin };
+export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = { flannel, cilium, calico, addon: addonPlugin, none: usersPlugin };
 
 /** The only place that turns the settings of a cluster into its parts. */
 export function partsOf(choices: Choices): Parts {
@@ -41,6 +44,7 @@ export function partsOf(choices: Choices): Parts {
     kubeProxy: services,
     ...(wide.exposesMetrics === true && { monitoring: monitoringOf([controlPlane, stackedEtcd, kubelet, services]) }),
     network,
+    ...(wide.addons['loadBalancer'] === true && { presets: [metalLb] }),
     dns: wide.dns?.provider === 'none' ? usersDns : coreDns,
     addons: builtInAddons.filter(isWanted),
     unwanted: builtInAddons.filter((addon) => !isWanted(addon)),
@@ -59,6 +63,7 @@ export function allOf(parts: Parts): readonly Part[] {
     parts.network,
     parts.dns,
     ...parts.addons,
+    ...(parts.presets ?? []),
     ...(parts.monitoring === undefined ? [] : [parts.monitoring]),
   ];
 }

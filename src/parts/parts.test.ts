@@ -15,8 +15,8 @@ import { allOf, everyAppliedPart } from './parts-of.ts';
 import { plainLists, plainParts } from './testing/plain-parts.ts';
 
 const { wide } = clusterOf(plainEntry);
-const applied = everyAppliedPart().filter(({ owner }) => owner === 'kubewright');
-const everyPart = [...new Set([...allOf(plainParts()), ...applied])];
+const applied = everyAppliedPart().filter((part) => part.owner === 'kubewright' && !('isEntry' in part));
+const everyPart = [...new Set([...allOf(plainParts()), ...everyAppliedPart()])];
 
 interface Document extends Pick<ObjectRef, 'apiVersion' | 'kind'> {
   readonly metadata: Pick<ObjectRef, 'name' | 'namespace'>;

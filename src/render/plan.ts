@@ -1,5 +1,6 @@
 import type { PlanActionJson, PlanJson, PlanStepJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
+import { addonLines } from './addon-changes.ts';
 import { fileLines } from './file-diff.ts';
 import type { Paint } from './paint.ts';
 import type { Place } from './plan-places.ts';
@@ -25,7 +26,8 @@ export function renderPlan(plan: PlanJson, { paint, ownValues = {}, nothing = 't
   const groups = groupEqual(placesOf(plan.steps), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
   const blocks = groups.map((group) => [heading(group, paint), ...blockLines(group[0], plan, paint)].join('\n'));
   const last = [summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing), ...stagesWords(plan)].join('\n');
-  return `${[...blocks, ...workloadBlocks(plan.workloads ?? [], paint), last].join('\n\n')}\n`;
+  const addons = plan.addons === undefined ? [] : [addonLines(plan.addons, paint, 'full').join('\n')];
+  return `${[...blocks, ...addons, ...workloadBlocks(plan.workloads ?? [], paint), last].join('\n\n')}\n`;
 }
 
 /** `12 steps on 4 nodes`. Steps of a pool run on one of these nodes or on another one. */

@@ -17,12 +17,21 @@ export function renderStatus(status: StatusJson, paint: Paint): string {
     nodesTable(status, paint),
     versionsTable(status.nodes, paint),
     etcdTable(status, paint),
+    addonsTable(status, paint),
     snapshotLine(status, paint),
     uploadLines(status, paint),
     runLines(status, paint),
     unseenLines(status, paint),
   ];
   return `${blocks.filter((block) => block !== '').join('\n')}`;
+}
+
+function addonsTable({ addons = [] }: StatusJson, paint: Paint): string {
+  const rows = addons.map(({ name, type, namespace, version, inFile, state, problems: [first, ...more] }) => {
+    const words = [state.replace('-', ' '), ...(inFile ? [] : ['not in the cluster file'])].join(', ');
+    return [name, type, namespace, version, state === 'unhealthy' ? `${words}: ${first ?? ''}${more.length === 0 ? '' : `, and ${more.length} more`}` : words];
+  });
+  return rows.length === 0 ? '' : renderTable(['add-on', 'type', 'namespace', 'version', 'state'], rows, paint);
 }
 
 /** Whether an API server is running, or a kubelet that will start it. */

@@ -1,6 +1,7 @@
 import type { PlanJson, PlanStepJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 import { nameRanges } from '../util/name-ranges.ts';
+import { addonLines } from './addon-changes.ts';
 import { changeRows } from './change-rows.ts';
 import type { Row } from './change-rows.ts';
 import { harmlessValue } from './harmless.ts';
@@ -38,7 +39,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
   ];
   const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));
   const lines = rows.map(({ label, work }) => `  ${paint.bold(label.padEnd(width))}  ${work.join('; ')}`);
-  return `${[`cluster ${plan.cluster}: ${sizeOf(plan.steps)}${sendsWords(plan)}`, ...lines, ...stagesWords(plan)].join('\n')}\n`;
+  return `${[`cluster ${plan.cluster}: ${sizeOf(plan.steps)}${sendsWords(plan)}`, ...lines, ...addonLines(plan.addons ?? [], paint, 'brief'), ...stagesWords(plan)].join('\n')}\n`;
 }
 
 /** A longer list of nodes shifts only its own line. */

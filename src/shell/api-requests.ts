@@ -23,11 +23,16 @@ export const API_ACCESS = [
   '}',
 ].join('\n');
 
-const urlOf = (path: string): string => `https://${NAME}${path}`;
+export const urlOf = (path: string): string => `https://${NAME}${path}`;
 
 /** Shell that prints the API's answer for a path. It fails if there is nothing at the path. */
 export function apiGet(path: string): string {
   return command('api', '-f', urlOf(path));
+}
+
+/** The same in another form, such as only the metadata. */
+export function apiAs(mediaType: string, path: string): string {
+  return command('api', '-f', '-H', `Accept: ${mediaType}`, urlOf(path));
 }
 
 /** Shell that prints the API's answers for these paths, over one connection, in the form that `listedObjects` reads. */

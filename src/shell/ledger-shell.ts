@@ -38,14 +38,14 @@ const LEDGER_LINKS = 'network interfaces';
 const LEDGER_CHAINS = 'packet filter chains';
 const LEDGER_TABLES = 'packet filter tables';
 
-/** Names of chains that kube-proxy, the kubelet, flannel and CNI plugins make. */
-export const CLUSTER_CHAINS = '(KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+';
+/** Names of chains that kube-proxy, the kubelet, flannel, Cilium, Calico and CNI plugins make. */
+export const CLUSTER_CHAINS = '((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[A-Za-z0-9_]+|cali-[A-Za-z0-9_.-]+)';
 
 /** Tables of nftables that these programs make, or that iptables makes for them, as `FAMILY/NAME`. */
-export const CLUSTER_TABLES = '(ip|ip6)/(filter|nat|mangle|raw|security|kube-proxy|flannel-ipv[46])';
+export const CLUSTER_TABLES = '(ip|ip6)/(filter|nat|mangle|raw|security|kube-proxy|calico|flannel-ipv[46])';
 
-/** Network interfaces that flannel, kube-proxy and CNI plugins make, as a pattern of `case`. Interfaces of pods disappear with the pods. */
-export const CLUSTER_LINKS = 'cni0 | flannel.* | flannel-v6.* | kube-ipvs0';
+/** Network interfaces that kube-proxy and CNI plugins make, as a pattern of `case`. Interfaces of pods disappear with the pods. */
+export const CLUSTER_LINKS = 'cni0 | flannel.* | flannel-v6.* | kube-ipvs0 | cilium_* | lxc_health | vxlan.calico | vxlan-v6.calico | bpfin.cali | bpfout.cali';
 
 /** containerd's directory of running tasks, as `NAMESPACE/ID`, and its socket. */
 export const TASKS_DIR = '/run/containerd/io.containerd.runtime.v2.task';

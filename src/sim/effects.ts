@@ -203,9 +203,9 @@ function changeCluster(action: Action, work: Work): void {
   if (action.kind === 'node-absent' && action.node in cluster.nodes) work.world.done('node deleted', action.node);
   const { cluster: after } = viewAfter(action, work);
   if (after.state !== 'known') return;
-  const { nodes, configMaps, workloads, services = [], dnsAddress, bootstrapTokens } = after.value;
+  const { nodes, configMaps, workloads, services = [], dnsAddress, bootstrapTokens, addonRecords = {} } = after.value;
   const left = new Set(bootstrapTokens.map(({ id }) => id));
-  Object.assign(cluster, { nodes, configMaps, workloads, services, dnsAddress, tokens: cluster.tokens.filter(({ id }) => left.has(id)) });
+  Object.assign(cluster, { nodes, configMaps, workloads, services, dnsAddress, addonRecords, tokens: cluster.tokens.filter(({ id }) => left.has(id)) });
 }
 
 function ownCluster({ world, machine }: Work): SimCluster {

@@ -1,3 +1,5 @@
+import type { AddonRecord } from '../facts/addons/addon-records.ts';
+import { addonRecordName, ADDON_LABEL } from '../facts/addons/addon-records.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
@@ -21,6 +23,7 @@ export function encodeCluster(facts: ClusterFacts): string {
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
     ...addons(facts),
+    'addon-records': JSON.stringify({ items: Object.entries(facts.addonRecords ?? {}).map(([name, record]) => addonRecord(name, record)) }),
     pods: Object.entries(facts.workloads)
       .flatMap(([name, { podNodes }]) => podNodes.map((on) => pod(name, on)))
       .join(''),
@@ -35,6 +38,13 @@ export function encodeCluster(facts: ClusterFacts): string {
   const failing = facts.etcdMembers.state === 'known' ? new Map<string, string>() : new Map([['members', facts.etcdMembers.why]]);
   return answer(sections, failing);
 }
+
+function addonRecord(name: string, { about, digest }: AddonRecord): object {
+  return { metadata: { name: addonRecordName(name), labels: { [ADDON_LABEL]: name } }, data: { about: JSON.stringify(about), digest } };
+}
+
+/** The answer to `liveAddonsScript`. Without kinds, a plan makes no dry run. */
+export const encodeLiveAddons = (): string => answer({ objects: '', releases: '{}', core: '{}', groups: '{}', images: '' }, new Map());
 
 function addons({ objects }: ClusterFacts): Readonly<Record<string, string>> {
   return objects === undefined ? {} : { addons: JSON.stringify({ items: Object.values(objects).filter((object) => object !== null) }) };

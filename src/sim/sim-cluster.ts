@@ -1,4 +1,5 @@
 import type { AddonObjects } from '../facts/addon-objects.ts';
+import type { AddonRecords } from '../facts/addons/addon-records.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
 import type { BootstrapTokenFact, ClusterFacts, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';
@@ -37,6 +38,8 @@ export class SimCluster {
   secretToken: string | undefined;
   /** Applied objects, by their names as objects of add-ons. */
   objects: AddonObjects = {};
+  /** The simulation has the records of charts and manifests, but not their objects. */
+  addonRecords: AddonRecords = {};
 
   constructor(uid: string, first: SimMember) {
     this.uid = uid;

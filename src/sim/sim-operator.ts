@@ -1,5 +1,6 @@
 import { compileActions } from '../actions/compile.ts';
 import { AppError } from '../errors/app-error.ts';
+import { liveAddonsScript } from '../facts/addons/live-addons.ts';
 import { API_CLIENTS_SCRIPT } from '../facts/api-clients.ts';
 import { TOKEN_SECRETS_SCRIPT } from '../facts/token-secrets.ts';
 import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
@@ -13,7 +14,7 @@ import { TrafficMeter } from '../hosts/traffic-meter.ts';
 import { hostPrograms } from '../hosts/host-programs.ts';
 import type { FetchOutcome, FetchRequest } from '../hosts/shared-files.ts';
 import { hostLayout } from '../shell/host-layout.ts';
-import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
+import { encodeCluster, encodeNoCluster, encodeLiveAddons } from './encode-cluster.ts';
 import { encodeUpgrade, upgradeScripts } from './encode-upgrade.ts';
 import { askedBy, encodeHost } from './encode-host.ts';
 import { useSecrets } from './secrets-in-use.ts';
@@ -139,6 +140,7 @@ export class SimOperator {
     if (upgradeScripts.has(script)) return encodeUpgrade(world.beforeUpgrade, listedOn(world, machine));
     // The simulation has no workloads of users.
     if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;
+    if (script === liveAddonsScript({})) return encodeLiveAddons();
     if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
     if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
     if (script.startsWith(conditionsScript([]))) return world.conditions();

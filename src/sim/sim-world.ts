@@ -177,6 +177,7 @@ export class SimWorld {
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
       bootstrapTokens: cluster.tokens.map(({ id, description }) => ({ id, description })),
       objects: cluster.objects,
+      ...(Object.keys(cluster.addonRecords).length > 0 && { addonRecords: cluster.addonRecords }),
     });
   }
 
@@ -197,7 +198,9 @@ export class SimWorld {
 
   /** A node is Ready if its kubelet has registered and there is a network plugin. */
   isReady(name: string): boolean {
-    const hasNetwork = Object.keys(this.cluster?.workloads ?? {}).some((workload) => workload.includes('flannel'));
+    const hasNetwork =
+      Object.keys(this.cluster?.workloads ?? {}).some((workload) => workload.includes('flannel')) ||
+      Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
     return hasNetwork && [...this.machines.values()].some((machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered);
   }
 }

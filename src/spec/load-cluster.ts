@@ -1,6 +1,8 @@
 import type { Minor } from '../catalogue/release.ts';
-import type { Cluster, SecretSource } from '../model/cluster.ts';
+import { secretsOfEntry } from '../model/addon-entry.ts';
+import type { Cluster } from '../model/cluster.ts';
 import { mergedSettings } from '../model/known-settings.ts';
+import type { SecretSource } from '../model/secret-source.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
 import type { Origins } from './origins.ts';
@@ -31,7 +33,7 @@ export interface LoadOptions {
   /** Replaces `~`: the home directory of the user who runs the command. */
   readonly home: string;
   /** Returns why a secret is not available. Absent if the values of secrets are not needed. */
-  readonly whyMissing?: (source: SecretSource) => string | undefined;
+  readonly whyMissing?: (source: SecretSource, form?: 'any text') => string | undefined;
   /** Reads the files for control planes. Problems in them are errors only together with `whyMissing`, so that they block no command that works without them. */
   readonly readFile?: ReadFile;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
@@ -75,14 +77,17 @@ function withFiles(cluster: Cluster, { spec }: ClusterFile, file: string, option
   return { cluster: { ...cluster, fileSources: 'unread' }, findings: options.whyMissing === undefined ? [] : (read?.findings ?? []) };
 }
 
-function missingSecrets({ logins, uploadLogin }: Cluster, { whyMissing = () => undefined }: LoadOptions): readonly SpecFinding[] {
+function missingSecrets({ logins, uploadLogin, addonEntries = [] }: Cluster, { whyMissing = () => undefined }: LoadOptions): readonly SpecFinding[] {
   const findings = (source: SecretSource, what: string, place: DocumentPath): readonly SpecFinding[] => {
-    const why = whyMissing(source);
+    const why = whyMissing(source, place.includes('secretValues') ? 'any text' : undefined);
     return why === undefined ? [] : [{ code: 'secret-missing', path: [...place, source.from === 'file' ? 'fromFile' : 'fromEnv'], message: `${what} is missing: ${why}` }];
   };
   const upload = ['spec', 'backup', 'upload', 'credentials'];
   return [
     ...[...logins].flatMap(([name, { password }]) => findings(password, `the password for ${name}`, ['spec', 'registries', name, 'credentials', 'password'])),
+    ...addonEntries.flatMap((entry) =>
+      secretsOfEntry(entry).flatMap(({ place, source }) => findings(source, `a secret of ${entry.name}`, ['spec', 'addons', 'charts', entry.name, ...place])),
+    ),
     ...(uploadLogin === undefined
       ? []
       : [

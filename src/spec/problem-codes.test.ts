@@ -25,6 +25,9 @@ const inline = (key: string, content: string): string => clusterText({ spec: `co
 const dual = (ranges: string, ...addresses: readonly string[]): string =>
   clusterText({ spec: `network: { ipv6: { ${ranges} } }`, nodes: addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: ${address}`)) });
 
+const addons = (text: string): string => clusterText({ spec: `addons: { ${text} }` });
+const chart = (text: string): string => addons(`charts: { shop: { chart: ./shop, ${text} } }`);
+
 const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
 /** Settings for uploads, with others that are right. */
 const upload = (settings: string): string =>
@@ -67,7 +70,28 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'version-invalid': [clusterText({ version: '¦v1.36' }), clusterText({ version: '¦latest' })],
   'version-unknown': [clusterText({ version: '¦1.34.9' })],
 
-  'policy-without-flannel': [network('plugin: none, policy: ¦enabled')],
+  'addon-name-invalid': [addons('charts: { ¦Shop: { chart: ./shop } }')],
+  'addon-name-taken': [addons('gateway: {}, manifests: { ¦traefik: { path: ./m } }')],
+  'addon-source': [
+    ...['{}', '{ chart: shop, repository: "https://example.com" }', '{ chart: ./shop, version: 1.0.0 }', '{ chart: "oci://u:p@example.com/shop", version: 1.0.0 }'].map((entry) =>
+      addons(`charts: { ¦shop: ${entry} }`),
+    ),
+    addons('manifests: { ¦base: {} }'),
+  ],
+  'addon-needs': [chart('needs: ¦[base]'), chart('needs: ¦[shop]')],
+  'addon-network': [chart('networkPlugin: ¦true'), network('plugin: ¦addon')],
+  'addon-preset-namespace': [addons('gateway: {}, charts: { traefik: { namespace: ¦web } }')],
+  'addon-path-invalid': [addons('manifests: { base: { path: ¦"" } }')],
+  'addon-url-invalid': [chart('repository: ¦"https://u:p@example.com"')],
+  'addon-keys-invalid': [chart('secretValues: { ¦"a..b": { fromEnv: A } }')],
+  'addon-timeout-invalid': [chart('timeoutSeconds: ¦0')],
+  'chart-version-invalid': [chart('version: ¦^1.0.0')],
+  'namespace-invalid': [chart('namespace: ¦Shop')],
+  'image-invalid': [chart('images: [¦"a b"]')],
+  'addresses-invalid': [addons('loadBalancer: { addresses: [¦192.0.2.1] }'), addons('loadBalancer: { addresses: ¦[] }')],
+  'storage-path-invalid': [addons('storage: { path: ¦volumes }')],
+
+  'policy-without-flannel': [network('plugin: none, policy: ¦enabled'), network('plugin: cilium, policy: ¦enabled')],
 
   'dns-domain-invalid': [dns('domain: ¦Corp_Example'), dns('domain: ¦corp.example.'), dns('stubDomains: { ¦"a b": [192.0.2.1] }')],
   'dns-address-unusable': [dns('address: ¦10.97.0.10'), dns('address: ¦10.96.0.1'), dns('address: ¦10.96.255.255')],

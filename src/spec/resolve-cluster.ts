@@ -25,6 +25,7 @@ import type { NodeName } from '../model/scope.ts';
 import { NodeScoped, constant, text } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { componentArgs } from './component-args.ts';
+import { resolveAddons } from './resolve-addons.ts';
 import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
@@ -55,8 +56,11 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const nodes = spec.nodes
     .map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }))
     .sort((a, b) => compareStrings(a.name, b.name));
+  const wide = resolveWide(withExposedMetrics(file), located);
+  const addonEntries = resolveAddons(spec, wide, absolute);
   return {
-    wide: resolveWide(withExposedMetrics(file), located),
+    wide,
+    ...(addonEntries.length > 0 && { addonEntries }),
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), { ...ssh, ...resolveNodeSsh(entry.ssh, absolute) }])),
     logins: resolveLogins(spec.registries, absolute),
@@ -112,7 +116,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
     ...resolveSwitches(spec),
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
-    addons: Object.fromEntries(Object.entries(spec.addons).map(([key, { enabled }]) => [key, enabled])),
+    addons: Object.fromEntries(Object.entries(spec.addons).flatMap(([key, written]) => switchOf(key, written))),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
     ...(spec.defaults !== undefined && { defaults: typeof spec.defaults === 'number' ? spec.defaults : [...new Set(spec.defaults)].sort(compareStrings) }),
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),
@@ -137,6 +141,12 @@ function resolveSwitches({ kubeProxy, controlPlane, monitoring }: ClusterFile['s
 function sharedSans({ controlPlane, endpoint, nodes }: ClusterFile['spec']): readonly string[] {
   const ofNodes = new Set(nodes.flatMap(({ name, address }) => [name, address]));
   return [...new Set([...controlPlane.certSANs, ...endpointNames(endpoint)])].filter((san) => !ofNodes.has(san)).sort(compareStrings);
+}
+
+/** Built-in add-ons have the field `enabled`. A preset is on if the file has its key. */
+function switchOf(key: string, written: object | undefined): readonly (readonly [string, boolean])[] {
+  if (written === undefined || key === 'charts' || key === 'manifests') return [];
+  return [[key, !('enabled' in written) || written.enabled === true]];
 }
 
 function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSchedule {

@@ -1,5 +1,6 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
-import type { Registry, RegistryLogin, SecretSource } from '../model/cluster.ts';
+import type { Registry } from '../model/cluster.ts';
+import type { RegistryLogin, SecretSource } from '../model/secret-source.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { RegistryEntry, SecretEntry } from './schema.ts';
 import { certificatesIn } from '../model/pem.ts';

@@ -9,7 +9,9 @@ import { isAgeRecipient } from './age-recipient.ts';
 import { dnsSchema } from './dns-schema.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT, isCertSan, isClusterName, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
-import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser, isVariableName } from './url-forms.ts';
+import { isBucketFolder, isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegion, isRegistryName, isRegistryUser } from './url-forms.ts';
+import { addonEntriesShape } from './addons-schema.ts';
+import { secret } from './secret-schema.ts';
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
@@ -42,7 +44,10 @@ const [LEAST_NODE_PREFIX, MOST_NODE_PREFIX] = [16, 28];
 const NO_NODE_PREFIX = { error: 'node-prefix-invalid' satisfies ProblemCode };
 
 const network = z.strictObject({
-  plugin: z.enum(['flannel', 'none']).default('flannel').describe('network plugin. With none, you install one yourself'),
+  plugin: z
+    .enum(['flannel', 'cilium', 'calico', 'addon', 'none'])
+    .default('flannel')
+    .describe('network plugin. With addon, it is the entry of spec.addons that has networkPlugin: true. With none, you install one yourself'),
   policy: z
     .enum(['enabled', 'disabled'])
     .optional()
@@ -184,15 +189,6 @@ const proxy = z.strictObject({
     .describe('names, domains, addresses and ranges that nodes reach without the proxy. kubewright adds those of the cluster'),
 });
 
-/** The file contains only the source of a secret, never the secret. If another value is there, messages do not repeat it. */
-const secret = z.strictObject(
-  {
-    fromFile: form('secret-path-invalid', isUsablePath).optional().describe('file on your workstation. kubewright ignores line breaks at its end'),
-    fromEnv: form('secret-variable-invalid', isVariableName).optional().describe('variable in the environment of kubewright'),
-  },
-  { error: ({ input, code }) => (input === undefined || code === 'unrecognized_keys' ? undefined : ('secret-written' satisfies ProblemCode)) },
-);
-
 const registry = z.strictObject({
   mirrors: z
     .array(form('mirror-url-invalid', isMirrorUrl))
@@ -281,7 +277,10 @@ const spec = z.strictObject({
   distribution: distribution.prefault({}),
   registries: z.record(form('registry-name-invalid', isRegistryName), registry).default({}).describe('mirrors, logins and CAs for registries, by the name of the registry'),
   addons: z
-    .strictObject({ metricsServer: z.strictObject({ enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs') }).prefault({}) })
+    .strictObject({
+      metricsServer: z.strictObject({ enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs') }).prefault({}),
+      ...addonEntriesShape,
+    })
     .prefault({}),
   defaults: z
     .union([z.array(z.enum(featureNames)), z.literal(2)])

@@ -47,7 +47,7 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
     if (isMap(node)) problems.push(...refusedKeys(node, place));
     if (!isNode(node)) return;
     const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
-    problems.push(...found.filter(({ code }) => code !== 'interpolation-refused' || !isCorefileText(parents.at(-1))));
+    problems.push(...found.filter(({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents))));
   });
   return problems;
 }
@@ -55,6 +55,12 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
 /** Plugins of CoreDNS have templates of their own, such as `{{ .Name }}`. */
 function isCorefileText(parent: unknown): boolean {
   return isPair(parent) && isScalar(parent.key) && ['extraPlugins', 'extraServers'].includes(String(parent.key.value));
+}
+
+/** Charts expand templates in their values, and pass variables on to shells. */
+function isInValues(above: readonly unknown[]): boolean {
+  const [spec, addons, charts, , values] = above.filter(isPair).map(({ key }) => (isScalar(key) ? key.value : undefined));
+  return spec === 'spec' && addons === 'addons' && charts === 'charts' && values === 'values';
 }
 
 function refusedNode(node: Node, report: Report): readonly Problem[] {

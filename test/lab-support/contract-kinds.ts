@@ -10,6 +10,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'kernel modules, which lab machines share with their host': ['module'],
   'stock machines': ['firewall-rules', 'selinux', 'swap-off'],
   'settings of nodes': ['data-folder', 'runtime-restarted', 'sysctl-restored'],
+  'charts and manifests': ['addon-begun', 'addon-object-absent', 'addon-objects', 'addon-ready', 'addon-recorded', 'helm-release', 'helm-release-absent', 'images-released'],
   'used machines': ['leftovers-cleared'],
   'removals and moves': [
     'connections-forgotten',

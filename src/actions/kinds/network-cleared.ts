@@ -6,6 +6,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { pluginCleanup } from './plugin-leftovers.ts';
 
 /**
  * Removes the cluster's network: its interfaces, its chains in the packet filter, and rules that lead to them. Also removes tables that are now empty and did
@@ -30,7 +31,7 @@ export interface NetworkClearedAction {
  */
 const REMOVE_CHAINS = `
 function listed(name, list) { return index(ENVIRON[list], " " name " ") > 0 }
-function generated(name) { return match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) && length(name) == RLENGTH + 16 }
+function generated(name) { return (match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) && length(name) == RLENGTH + 16) || (name ~ /^cali-/ && listed("cali-INPUT", "KW_CHAINS")) }
 function ours(name) { return listed(name, "KW_CHAINS") || (generated(name) && !listed(name, "KW_KEPT")) }
 /^\\*/ { print; count = 0; next }
 /^:/ { name = substr($1, 2); if (ours(name)) { chains[++count] = name; print ":" name " - [0:0]" } next }
@@ -49,6 +50,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
   words: ({ links, chains }) => `remove the network of the cluster: ${count(links.length, 'interface')}, ${count(chains.length, 'chain')} of the packet filter`,
   details: ({ links, chains, tables }) => ({
     command: [
+      ...pluginCleanup([...links, ...chains]).shown,
       ...links.map((link) => command('ip', 'link', 'delete', link)),
       ...(chains.length === 0 ? [] : [`iptables-restore --noflush   # without ${chains.join(' ')}`]),
       ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}${isOfKubeProxy(table) ? '' : '   # if no rule is left in it'}`),
@@ -64,6 +66,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     shell: [
       STATE_SHELL,
       IS_EMPTY,
+      ...pluginCleanup([...links, ...chains]).before,
       // If an interface is gone, it was removed together with its other end.
       ...links.map(
         (link) => `if [ -e ${quote(`/sys/class/net/${link}`)} ]; then ${command('ip', 'link', 'delete', link)} 2>/dev/null || [ ! -e ${quote(`/sys/class/net/${link}`)} ]; fi`,
@@ -71,6 +74,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       `export KW_CHAINS=${quote(` ${chains.filter((chain) => IS_CHAIN.test(chain)).join(' ')} `)}`,
       `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
       `for filter in $(kw_filters); do $filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
+      ...pluginCleanup([...links, ...chains]).after,
       ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, 'kw_ip_sets_away'] : []),
       ...tables.filter(isOfCluster).map((table) => {
         const words = command(...table.split('/'));

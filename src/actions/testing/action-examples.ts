@@ -4,6 +4,7 @@ import { constant } from '../../model/scope.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
+import { addonExamples } from './addon-examples.ts';
 
 const token: Slot<'text'> = { slot: slotId('join-token'), type: 'text', secret: true, shown: 'bootstrap token of this run' };
 const blob = { artifact: 'kubelet', sha256: 'd1', sizeBytes: 5 };
@@ -30,6 +31,7 @@ const GIVEN_BACK: readonly LedgerItem[] = [
 
 /** One typical action of each kind. */
 export const actionExamples: readonly Action[] = [
+  ...addonExamples,
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
   { kind: 'addons-upgraded', nodeCount: 2, images: { 'kube-system/DaemonSet/kube-proxy': 'registry.k8s.io/kube-proxy:v1.37.2' }, config, dnsConfig: config },
   { kind: 'api-serving', node: 'cp-2', address: '10.0.0.12', server: 'https://10.0.0.12:6443' },

@@ -8,6 +8,7 @@ import { slotId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
 import { kubeProxyModes } from '../../model/kube-proxy-mode.ts';
+import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from './addon-examples.ts';
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */
 export const hostileWords = ["it's", '"', '$(touch /x)', '`x`', '${HOME}', ';true', '&', '|x', '>y', '*', '~', '\\', '-rf', '#', '!', 'a b', 'ä€', '%s%n', '', "'\\''"];
@@ -60,9 +61,32 @@ const oldKeys = fc.subarray(['o1d-Key_x', 'older']);
 const health = fc.record({ server: word, path: word });
 const names = fc.subarray(['cni0', 'flannel.1', 'KUBE-FORWARD', 'ip/nat']);
 
+const about = fc.constant(EXAMPLE_ABOUT);
+const objectRef = fc.record({ apiVersion: word, kind: word, name: word, namespace: word });
+const bytes = fc.constant(EXAMPLE_BYTES);
+const ofAddon = { addon: word, namespace: word, deadlineSeconds };
+const ofRelease = { release: word, namespace: word, deadlineSeconds };
+
 const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> } = {
   absent: fc.record({ path, because: word, secret: fc.boolean() }),
   'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, dnsConfig: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
+  'addon-begun': fc.record({ addon: word, about, pending: fc.array(objectRef), namespace: fc.constantFrom('plain', 'privileged') }),
+  'addon-object-absent': fc.record({ ...ofAddon, object: objectRef, path: word, uid: word, unlessApplied: fc.boolean() }),
+  'addon-objects': fc.record({ ...ofAddon, objects: bytes, forces: fc.boolean(), crds: fc.array(word) }),
+  'addon-ready': fc.record({ ...ofAddon, workloads: fc.array(objectRef) }),
+  'addon-recorded': fc.record({ addon: word, state: fc.constantFrom('applied', 'noted', 'gone'), about, digest: fc.constantFrom('0123', '89ab') }),
+  'helm-release': fc.record({
+    ...ofRelease,
+    chart: bytes,
+    values: bytes,
+    secretValues: bytes,
+    waits: fc.boolean(),
+    forces: fc.boolean(),
+    takesOver: fc.boolean(),
+    withoutIgnored: word,
+  }),
+  'helm-release-absent': fc.record({ ...ofRelease, crds: fc.array(word) }),
+  'images-released': fc.record({ images: fc.array(word) }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'node-reporting': fc.record({ node }),

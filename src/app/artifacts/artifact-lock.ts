@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { dirname, extname, join, basename } from 'node:path';
 import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
@@ -23,6 +23,7 @@ export interface LockFile {
 }
 
 const EXTENSION = '.lock';
+const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
 
 /**
  * Reads the lock file next to a cluster file: `cluster.lock` for `cluster.yaml`. Undefined if the cluster file is not a regular file. Throws `lock-unfit` if
@@ -95,7 +96,7 @@ export function lockOf(source: ArtifactSource, obtained: ObtainedArtifacts): Art
   const { kubernetes, tags } = source.release;
   const parts = [...obtained].map(([architecture, artifacts]) => ({
     architecture,
-    artifacts: anyClusterArtifacts.flatMap((name) => {
+    artifacts: LOCKABLE.flatMap((name) => {
       const sha256 = artifacts.get(name)?.sha256;
       return sha256 === undefined ? [] : [{ ...described(source, name, architecture), sha256 }];
     }),
@@ -107,7 +108,7 @@ export function lockOf(source: ArtifactSource, obtained: ObtainedArtifacts): Art
 }
 
 /** Leaves out what only bundles contain. With a mirror, nodes install the current packages of their distribution. */
-const lockable = (names: readonly ArtifactName[]): readonly ArtifactName[] => anyClusterArtifacts.filter((name) => names.includes(name));
+const lockable = (names: readonly ArtifactName[]): readonly ArtifactName[] => LOCKABLE.filter((name) => names.includes(name));
 
 function described({ recipeOf, versionOf }: ArtifactSource, name: ArtifactName, architecture: Architecture): ArtifactAtHand {
   const recipe = recipeOf(name, architecture);

@@ -1,6 +1,6 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts, artifactVersion, clusterArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, artifactVersion, clusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { MakerName } from '../../artifacts/maker.ts';
@@ -46,6 +46,8 @@ export interface ArtifactSource {
   readonly packages: PackagesWay;
   /** Addresses from which nodes can download its programs. Undefined if there are none: programs that were built here or are in a bundle are not published. */
   readonly publishedAt?: (mirror: string | undefined) => PublishedFor;
+  /** The folder, if it is a bundle. */
+  readonly bundle?: string;
   /** The source that built the artifacts. */
   readonly maker: MakerName;
   /** It has artifacts for these. The first one counts if no node tells its own. */
@@ -146,12 +148,13 @@ async function bundleSource(release: Release, directory: string, signal: AbortSi
   const parts = await readParts(directory, { kubernetes: release.kubernetes, names: clusterArtifacts });
   const [{ index }] = parts;
   // Bundles of earlier versions have no images for network policies.
-  const all = deployArtifacts.filter((name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)));
+  const all = [...deployArtifacts, ...chartArtifacts].filter((name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)));
   return {
     words: `the bundle in ${directory} (source ${index.source})`,
     release: releaseFrom(index.source, release, index),
     names: all,
     packages: { from: all.includes('host-packages') ? hostPackagesOf : 'nowhere' },
+    bundle: directory,
     maker: index.source,
     architectures: parts.map(({ architecture }) => architecture),
     versionOf: (name) => index.artifacts.find((artifact) => artifact.name === name)?.version ?? '',

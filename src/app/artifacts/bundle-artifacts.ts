@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
 import type { BundleIndex } from '../../artifacts/bundle-index.ts';
 import { partFolders } from '../../artifacts/bundle-parts.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
@@ -8,15 +8,25 @@ import type { MakerName } from '../../artifacts/maker.ts';
 import { deployArtifacts, makerGraph } from '../../artifacts/maker.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
+import type { Release } from '../../catalogue/release.ts';
 import type { ArtifactBundleJson } from '../../contract/artifact-bundle.ts';
 import { artifactBundleJson } from '../../contract/artifact-bundle.ts';
+import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { count } from '../../util/count.ts';
+import { megabytes } from '../../util/megabytes.ts';
+import { bundleAddons } from '../addons/pin-addons.ts';
+import { Workshop } from '../addons/workshop.ts';
+import { workstationPrograms } from '../addons/workstation-programs.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
 import { lookForLock } from './artifact-lock.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { settleMaker } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
 import { joinParts, lockedArchitectures } from './lock-differences.ts';
+import { hasCharts } from './needed-artifacts.ts';
 
 export interface BundleChoice {
   readonly directory: string;
@@ -44,7 +54,7 @@ export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress
   // A bundle for a cluster file has the images that its lock names.
   const held = loaded && (await lookForLock(loaded.path))?.lock;
   const { maker: source, graph: usual } = await settleMaker({ kubernetes, source: choice.source, held }, { signal, onProgress });
-  const names = withPackages ? deployArtifacts : anyClusterArtifacts;
+  const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...chartArtifactsOf(loaded)];
   const directory = resolve(choice.directory);
   const folders = await partFolders(directory, choice.architectures ?? (held ? lockedArchitectures(held) : [usual.architecture]));
   const parts = [...folders].map(([architecture, folder]) => ({ folder, graph: makerGraph(source, usual.release, { architecture }) }));
@@ -56,8 +66,27 @@ export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress
     const order = { kubernetes: graph.release.kubernetes, architecture: graph.architecture, source, artifacts, directory: folder, isLinked, isCompressed };
     indexes.push(await writeBundle(order, { signal, onProgress }));
   }
+  if (loaded !== undefined) await addAddons(loaded.cluster, { directory, source, release: usual.release, architectures: [...folders.keys()], held }, { signal, onProgress });
   const compressedBytes = indexes.flatMap(({ artifacts }) => artifacts).reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
   return artifactBundleJson({ directory, kubernetes: usual.release.kubernetes, source, ...joinParts(indexes.map(listed)), ...(isCompressed && { compressedBytes }) });
+}
+
+const chartArtifactsOf = (loaded: LoadedCluster | undefined): readonly ArtifactName[] => (loaded !== undefined && hasCharts(loaded.cluster) ? chartArtifacts : []);
+
+interface AddonOrder {
+  readonly directory: string;
+  readonly source: MakerName;
+  readonly release: Release;
+  readonly architectures: readonly Architecture[];
+  readonly held: ArtifactLockJson | undefined;
+}
+
+async function addAddons(cluster: Cluster, { directory, source, release, architectures, held }: AddonOrder, { signal, onProgress }: ArtifactContext): Promise<void> {
+  if (cluster.addonEntries === undefined) return;
+  await using workshop = new Workshop(workstationPrograms({ maker: source, release }, new Map(), { signal }), signal, { isOffline: true });
+  const addons = await bundleAddons(directory, { cluster, release, architectures, locked: held?.addons ?? [], workshop, onProgress });
+  const sizeBytes = addons.flatMap(({ archives }) => archives).reduce((sum, archive) => sum + archive.sizeBytes, 0);
+  onProgress(`${count(addons.length, 'add-on')} in the bundle, with ${megabytes(sizeBytes)} of images`);
 }
 
 function listed({ architecture, artifacts }: BundleIndex): Pick<ArtifactBundleJson, 'architecture' | 'artifacts'> {

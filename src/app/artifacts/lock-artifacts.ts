@@ -1,12 +1,17 @@
 import type { Architecture } from '../../catalogue/architectures.ts';
-import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
+import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { pinAddons } from '../addons/pin-addons.ts';
+import { Workshop } from '../addons/workshop.ts';
+import { workstationPrograms } from '../addons/workstation-programs.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, writeLock } from './artifact-lock.ts';
-import type { ArtifactSource, SourceWish } from './artifact-source.ts';
+import type { ArtifactSource, SourceWish, ObtainedArtifacts } from './artifact-source.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
-import { extendedLock, lockDifferences, lockedArchitectures } from './lock-differences.ts';
+import { extendedLock, lockDifferences, lockedArchitectures, withAddonPins } from './lock-differences.ts';
+import { hasCharts, helmFrom } from './needed-artifacts.ts';
 import { everything } from './wanted-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 
@@ -36,12 +41,28 @@ export async function lockArtifacts({ file, source: wish, architectures, isUpdat
   const version = loaded.cluster.wide.kubernetesVersion;
   const source = await sourceForVersion(version, wish, { signal, onProgress, onArtifact: artifactNarrator(onProgress), lock: isUpdate ? undefined : found.lock, isUpdate });
   onProgress(`artifacts: ${source.words}`);
-  const lock = lockOf(source, await source.obtain(everything(source, architectures ?? architecturesToLock(found.lock, source, wish))));
+  const names = [...new Set([...source.names, ...(hasCharts(loaded.cluster) ? helmFrom(source) : [])])];
+  const obtained = await source.obtain(everything({ names }, architectures ?? architecturesToLock(found.lock, source, wish)));
+  const lock = lockOf(source, obtained);
   const differences = found.lock === undefined ? [] : lockDifferences(found.lock, lock);
   if (differences.length > 0 && !isUpdate) refuseDifferences(found, loaded.path)(differences);
-  const changed = found.lock === undefined || differences.length > 0 ? lock : extendedLock(found.lock, lock);
+  const pins = await pinsOf(loaded.cluster, { source, obtained, held: found.lock, isUpdate }, { signal, onProgress });
+  const changed = withAddonPins(found.lock, found.lock === undefined || differences.length > 0 ? lock : extendedLock(found.lock, lock), pins);
   if (changed !== undefined) await writeLock(found.path, changed);
-  return { path: found.path, lock: changed ?? lock, differences };
+  return { path: found.path, lock: changed ?? { ...lock, ...(pins.length > 0 && { addons: pins }) }, differences };
+}
+
+interface Pinning {
+  readonly source: ArtifactSource;
+  readonly obtained: ObtainedArtifacts;
+  readonly held: ArtifactLockJson | undefined;
+  readonly isUpdate: boolean;
+}
+
+async function pinsOf(cluster: Cluster, { source, obtained, held, isUpdate }: Pinning, { signal, onProgress }: ArtifactContext): Promise<readonly LockedAddonJson[]> {
+  await using workshop = new Workshop(workstationPrograms(source, obtained, { signal }), signal);
+  const locked = isUpdate ? [] : (held?.addons ?? []);
+  return await pinAddons({ cluster, release: source.release, architectures: [...obtained.keys()], bundle: source.bundle, workshop, locked, isUpdate, onProgress });
 }
 
 function architecturesToLock(lock: ArtifactLockJson | undefined, { architectures }: ArtifactSource, wish: SourceWish | undefined): readonly Architecture[] {

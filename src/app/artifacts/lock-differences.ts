@@ -1,7 +1,8 @@
 import { onlyForControlPlanes, optionalArtifacts } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { architectureNamed } from '../../catalogue/architectures.ts';
-import type { ArtifactLockJson, LockedArtifactJson } from '../../contract/artifact-lock.ts';
+import type { ArtifactLockJson, LockedArtifactJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
+import { compareStrings, canonicalJson } from '../../util/canonical-json.ts';
 
 /** The artifacts for one architecture. */
 interface Part<T> {
@@ -103,4 +104,13 @@ function whyOther(isSameSource: boolean, isSameRecipe: boolean | undefined): str
   return isSameRecipe
     ? 'it was built with another C compiler, other libraries or other Debian packages, or its publisher replaced it'
     : 'this version of kubewright builds it differently';
+}
+
+/** The next lock with these pins of add-ons. `next` is undefined if its artifacts stay as they are, and so is the result if nothing changes. */
+export function withAddonPins(before: ArtifactLockJson | undefined, next: ArtifactLockJson | undefined, pins: readonly LockedAddonJson[]): ArtifactLockJson | undefined {
+  const base = next ?? before;
+  const sorted = pins.toSorted((a, b) => compareStrings(a.name, b.name));
+  if (base === undefined || (next === undefined && canonicalJson(base.addons ?? []) === canonicalJson(sorted))) return undefined;
+  const { addons: _old, ...rest } = base;
+  return { ...rest, ...(sorted.length > 0 && { addons: sorted }) };
 }

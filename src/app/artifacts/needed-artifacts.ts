@@ -1,6 +1,7 @@
 import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { etcdBridgeArtifacts, uploadArtifacts } from '../../artifacts/artifact.ts';
+import { etcdBridgeArtifacts, uploadArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
@@ -39,13 +40,28 @@ export function neededArtifacts({ names, words }: Pick<ArtifactSource, 'names' |
         hint: `make a new bundle with this version (kubewright artifacts bundle)${otherwise}`,
       });
   }
-  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false)].flatMap((group) => group.names);
+  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false), { names: chartArtifacts }].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
 }
 
 /** Artifacts that the plan for these machines needs. */
 export function artifactsForPlan(source: ArtifactSource, input: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): readonly ArtifactName[] {
-  return neededArtifacts(source, { parts: plannedParts(input), etcdBridge: plansEtcdBridge(input), uploads: input.cluster.wide.backup?.upload !== undefined });
+  const names = neededArtifacts(source, { parts: plannedParts(input), etcdBridge: plansEtcdBridge(input), uploads: input.cluster.wide.backup?.upload !== undefined });
+  return [...names, ...(needsHelm(input) ? helmFrom(source) : [])];
+}
+
+/** Helm also removes the charts that have left the file. */
+function needsHelm({ cluster, snapshot }: Pick<DeployInput, 'cluster' | 'snapshot'>): boolean {
+  const records = snapshot.cluster.state === 'known' ? Object.values(snapshot.cluster.value.addonRecords ?? {}) : [];
+  return hasCharts(cluster) || records.some(({ about }) => about.type === 'chart' && !about.isBootstrapOnly);
+}
+
+export const hasCharts = ({ addonEntries = [] }: Pick<Cluster, 'addonEntries'>): boolean => addonEntries.some(({ type }) => type === 'chart');
+
+/** Throws `bundle-unfit` if the source is a bundle without Helm. */
+export function helmFrom({ names, bundle, words }: ArtifactSource): readonly ArtifactName[] {
+  if (bundle === undefined || chartArtifacts.every((name) => names.includes(name))) return chartArtifacts;
+  throw new AppError('bundle-unfit', `${words} lacks Helm, which the charts need`, { hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE' });
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */

@@ -27,7 +27,9 @@ export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date 
       Object.values(releasesFrom(maker, release)).flatMap((made) => architectures.map((architecture) => makerGraph(maker, made, { root, architecture }))),
     ),
   );
-  const ofWorkstation = used.flatMap((release) => workstationGraph('upstream', release, { root }) ?? []).flatMap(({ entryId }) => etcdPrograms.map(entryId));
+  const ofWorkstation = used
+    .flatMap((release) => workstationGraph('upstream', release, { root }) ?? [])
+    .flatMap(({ entryId }) => [...etcdPrograms, 'helm' as const, 'kubectl' as const].map(entryId));
   const ofReleases = graphs.flatMap(({ units, entryId }) => units.flatMap(({ outputs }) => outputs.map(entryId)));
   const entries = await unusedEntries(root, new Set([...ofReleases, ...ofWorkstation, ...(await rootfsInUse(root))]));
   return [

@@ -11,6 +11,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../../shell/backup-shell.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { backedUpFiles } from '../addons/backed-up-files.ts';
 import { lookForLock } from '../artifacts/artifact-lock.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
@@ -58,7 +59,8 @@ export async function backUpCluster({ loaded, fleet, directory, recipients, sign
   const seen = await readRevision(host, member.revision, signal);
   await using snapshot = await host.download(DOWNLOAD_SNAPSHOT, { signal, timeoutMs: BACKUP_TIMEOUT_MS, limitBytes: SNAPSHOT_LIMIT_BYTES });
   await expectSameKeys(host, keys, signal);
-  const files = [...(await clusterFiles(loaded)), ...keys.map(archived)];
+  const ofAddons = [...(await backedUpFiles(loaded.cluster.addonEntries ?? [], loaded.path, onProgress))].map(([path, bytes]) => ({ path, bytes }));
+  const files = [...(await clusterFiles(loaded)), ...ofAddons, ...keys.map(archived)];
   const manifest = manifestOf(loaded, { member, seen, snapshot, files });
   const name = `${manifest.cluster}-${manifest.time.slice(0, 19).replaceAll(':', '')}Z.tar.age`;
   const path = remote === undefined ? join(directory, name) : `${directory.replace(/\/+$/, '')}/${name}`;

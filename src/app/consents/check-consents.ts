@@ -4,6 +4,7 @@ import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
 import { suggest } from '../../spec/suggest.ts';
+import { isOfAddon, ADDON_CODES } from './addon-consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from './consents.ts';
 import { UNSTARTED_MEMBER } from './member-consents.ts';
@@ -21,7 +22,7 @@ export function checkCodes(): readonly string[] {
 /** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
 export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents): void {
   // A node that leaves is not in the file.
-  const allowed = given.filter((consent) => !isOfMembership(consent) && !isOfWorkloads(consent) && consent.code !== UNSTARTED_MEMBER);
+  const allowed = given.filter((consent) => !isOfMembership(consent) && !isOfWorkloads(consent) && !isOfAddon(consent) && consent.code !== UNSTARTED_MEMBER);
   const codes = checkCodes();
   const unknownCode = allowed.find(({ code }) => !codes.includes(code));
   if (unknownCode !== undefined) throw unknownCodeError(unknownCode, codes);
@@ -30,7 +31,7 @@ export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given 
 
 function unknownCodeError(consent: Consent, codes: readonly string[]): AppError {
   const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
-  const meant = suggest(consent.code, [...codes, ...ofNodes]);
+  const meant = suggest(consent.code, [...codes, ...ofNodes, ...ADDON_CODES]);
   const message = `no check has the code ${JSON.stringify(consent.code)}`;
   if (meant !== undefined) return new AppError('usage', message, { hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?` });
   return new AppError('usage', message, { hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`, details: [...codes] });

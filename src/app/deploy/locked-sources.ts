@@ -1,7 +1,8 @@
+import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
 import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
-import { extendedLock } from '../artifacts/lock-differences.ts';
+import { extendedLock, withAddonPins } from '../artifacts/lock-differences.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { releaseBetween } from '../releases/release-between.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
@@ -9,6 +10,7 @@ import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Sources } from './plan-stage.ts';
 
 export interface LockedSources extends Sources {
+  readonly lockedAddons: ArtifactLockJson['addons'];
   /** Adds the lock file that pins the artifacts of the plan, if the existing one does not. */
   readonly withNewLock: (planned: PlannedCluster) => PlannedCluster;
 }
@@ -26,6 +28,7 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanContext)
   context.onProgress(`artifacts: ${source.words}`);
   return {
     last: locked(source),
+    lockedAddons: file?.lock?.addons,
     between: {
       choose: (minor) => releaseBetween(minor),
       sourceOf: async (version) => {
@@ -37,7 +40,7 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanContext)
       // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
       if (file === undefined || planned.json.stages !== undefined) return planned;
       const now = lockOf(source, planned.obtained);
-      const lock = file.lock === undefined ? now : extendedLock(file.lock, now);
+      const lock = withAddonPins(file.lock, file.lock === undefined ? now : extendedLock(file.lock, now), planned.addonPins ?? []);
       return lock === undefined ? planned : { ...planned, newLock: { path: file.path, lock } };
     },
   };

@@ -5,11 +5,13 @@ import { knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { builtInChanges } from '../addons/built-in-changes.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
 import { sourceAtHand } from '../artifacts/artifact-source.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
+import { checkAddonConsents } from '../consents/addon-consents.ts';
 import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { memberFlags } from '../consents/member-consents.ts';
 import { removalFlags } from '../consents/removal-consents.ts';
@@ -30,6 +32,7 @@ import { firstLook, lookAgain } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Between, Sources } from './plan-stage.ts';
 import { planStage } from './plan-stage.ts';
+import { withAddons } from './plan-with-addons.ts';
 import { preflight } from './preflight.ts';
 
 /**
@@ -41,7 +44,9 @@ export async function planCluster(loaded: LoadedCluster, given: PlanContext): Pr
   sayWhatIsLeft(loaded.cluster.wide.name, context);
   if (context.artifacts !== undefined) return planVersion(loaded, context.artifacts, context);
   const sources = await lockedSources(loaded, context);
-  return withTransferSize(sources.withNewLock(await planNextVersion(loaded, sources, context)));
+  return withTransferSize(
+    sources.withNewLock(await planNextVersion(loaded, sources, { ...context, lockedAddons: sources.lockedAddons, lastVersion: loaded.cluster.wide.kubernetesVersion })),
+  );
 }
 
 /** Artifacts that already exist, for each version. */
@@ -86,23 +91,41 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
   const { cluster } = loaded;
   const warningFlags = await judgeMachines(loaded, source, first, context);
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
-  const { input, aside, secrets, published, fleet } = look;
+  const { aside, published, fleet } = look;
+  const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet });
+  const { input, given: secrets } = addons;
   const { snapshot } = input;
 
-  const answer = planDeploy({ ...input, aside, artifacts: artifactRefsOf(obtained, published) });
+  const answer = planDeploy({ ...input, aside, artifacts: artifactRefsOf(addons.obtained, published) });
   const { refused, removals, unstarted, changes } = answer;
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(secrets.keys()));
+  const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
+  const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
   const { plan, workloads, allow } = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
 
-  const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...allow];
+  const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...addonFlags, ...allow];
   const json = {
     ...toJson(cluster.wide.name, plan),
     changes: changesJson(changes),
+    ...(addonChanges.length > 0 && { addons: addonChanges }),
     allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
     ...(workloads !== undefined && { workloads }),
   };
-  return { ...runnableFor(cluster, snapshot), fleet, loaded, consentsNeeded, given: secrets, plan, json, refused, snapshot, obtained, artifacts: filesOf(obtained) };
+  return {
+    ...runnableFor(cluster, snapshot),
+    fleet,
+    loaded,
+    consentsNeeded,
+    given: secrets,
+    plan,
+    json,
+    refused,
+    snapshot,
+    obtained,
+    addonPins: addons.pins,
+    artifacts: filesOf(addons.obtained),
+  };
 }
 
 /** Runs preflight, and reports the machines that the plan leaves out. Returns the `--allow` flags that a run needs for the warnings. */

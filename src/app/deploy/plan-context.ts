@@ -1,5 +1,5 @@
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
-import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
+import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../artifacts/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Reach } from '../look/look-at-leaving.ts';
@@ -23,6 +23,10 @@ export interface PlanContext extends SettleContext {
   readonly reached?: string | undefined;
   /** A backup that becomes the contents of the cluster. */
   readonly restoring?: Restoring | undefined;
+  /** What the lock pins of charts and manifests. */
+  readonly lockedAddons?: readonly LockedAddonJson[] | undefined;
+  /** The version in the cluster file, if the plan may reach only one on the way to it. */
+  readonly lastVersion?: string | undefined;
   /** Replaces every other source. */
   readonly artifacts?: ArtifactSource;
 }
@@ -33,6 +37,8 @@ export interface PlannedCluster extends RunnablePlan {
   readonly obtained: ObtainedArtifacts;
   /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
   readonly consentsNeeded: readonly string[];
+  /** What the lock should pin of charts and manifests. */
+  readonly addonPins?: readonly LockedAddonJson[];
   /** The new lock file, written next to the cluster file when the plan runs. Undefined if the lock stays as it is. */
   readonly newLock?: { readonly path: string; readonly lock: ArtifactLockJson };
 }

@@ -2,8 +2,10 @@ import { homedir } from 'node:os';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { Cluster, SecretSource } from '../../model/cluster.ts';
+import { secretsOfEntry } from '../../model/addon-entry.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
+import type { SecretSource } from '../../model/secret-source.ts';
 import { withholdVariable } from '../../process/child-environment.ts';
 import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
@@ -120,8 +122,12 @@ function invalid(path: string, { before, after }: EditedText, problems: readonly
   return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, { details, hint: 'correct the command' });
 }
 
-function secretSources({ logins, uploadLogin }: Cluster): readonly SecretSource[] {
-  return [...[...logins.values()].map(({ password }) => password), ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey])];
+function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
+  return [
+    ...addonEntries.flatMap(secretsOfEntry).map(({ source }) => source),
+    ...[...logins.values()].map(({ password }) => password),
+    ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey]),
+  ];
 }
 
 /** Throws `usage` if the requested edits do not fit the file. */

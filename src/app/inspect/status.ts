@@ -20,6 +20,7 @@ import { lookAtDeparted } from '../look/look-at-departed.ts';
 import type { ReturnedMachine } from '../look/look-at-departed.ts';
 import type { Reach } from '../look/look-at-leaving.ts';
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
+import { observeAddonHealth } from './observe-addons.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -50,8 +51,14 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
   });
   const patienceMs = Math.max(LEAST_FOR_DEPARTED_MS, Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()));
   const departed = departedNodes(expected, snapshot);
-  const returned = reach === undefined ? [] : await lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') });
-  return statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) });
+  const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
+  const host = seen && fleet.get(seen.via);
+  const leftMs = Math.max(LEAST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now());
+  const [returned, addons] = await Promise.all([
+    reach === undefined ? [] : lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') }),
+    host === undefined ? [] : observeAddonHealth({ cluster, host, records: seen?.addonRecords ?? {}, signal }, leftMs),
+  ]);
+  return { ...statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) }), ...(addons.length > 0 && { addons }) };
 }
 
 /** Machines of removed nodes that `status` does not show anyway. Another machine may have the name by now. */

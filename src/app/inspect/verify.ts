@@ -15,6 +15,7 @@ import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
+import { plainVersion } from '../../util/plain-version.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster.ts';
@@ -32,6 +33,7 @@ import { observeReach } from '../look/observe-reach.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
 import { nodeSettingsProbes } from '../../rules/verify/node-settings.ts';
+import { observeAddons } from './observe-addons.ts';
 
 /** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
 const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
@@ -82,9 +84,20 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const podView = await fromTrusted(first, snapshot, { request, expected });
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
-  const { findings, unknown: unseen } = verifyFindings({ expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
+  const addons = await addonFacts(request, snapshot, podView.state === 'known');
+  const { findings, unknown: unseen } = verifyFindings({ ...addons, expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
   const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
   return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
+}
+
+async function addonFacts({ cluster, fleet, signal, onProgress }: PodsRequest, snapshot: Snapshot, withPods: boolean): ReturnType<typeof observeAddons> {
+  if (cluster.addonEntries === undefined) return {};
+  if (snapshot.cluster.state !== 'known') return { addons: snapshot.cluster };
+  const seen = snapshot.cluster.value;
+  const [host, release] = [fleet.get(seen.via), presumedRelease(plainVersion(seen.version))];
+  if (host === undefined || release === undefined) return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
+  onProgress('checking the add-ons');
+  return observeAddons({ cluster, host, records: seen.addonRecords ?? {}, signal }, release, withPods);
 }
 
 /** Returns what the pods saw. If the control plane that was asked has another CA than most, asks another one. */

@@ -26,7 +26,7 @@ export interface PodViewAsk extends PodViewRequest {
  * The fence of a run that takes no lock. Its number is higher than all earlier ones, so that no old lock rejects it, and no host stores it. A host that another
  * run holds still rejects it (`locked`).
  */
-function bystanderFence(): Fence {
+export function bystanderFence(): Fence {
   return { runId: `verify-${randomUUID()}`, token: Number.MAX_SAFE_INTEGER };
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { SecretSource } from '../../model/cluster.ts';
+import type { SecretSource } from '../../model/secret-source.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { judgeOf, operatorSecrets, whyMissing } from './operator-secrets.ts';

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { Cluster, SecretSource } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { SecretSource } from '../../model/secret-source.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
@@ -13,13 +14,14 @@ const LONGEST_SECRET = 64 * 1024;
 
 type Read = { readonly value: string } | { readonly why: string };
 
-/** Reads a secret from the place in the cluster file. It must be one line. */
-function readSecret(source: SecretSource): Read {
+/** Reads a secret from the place in the cluster file. It must be one line, unless it is a value of a chart. */
+function readSecret(source: SecretSource, form?: 'any text'): Read {
   const read = source.from === 'file' ? readFile(source.path) : readVariable(source.variable);
   if ('why' in read) return read;
   const value = read.value.replace(/[\r\n]+$/, '');
   const where = source.from === 'file' ? source.path : source.variable;
   if (value === '') return { why: `${where} is empty` };
+  if (form === 'any text') return { value };
   return /\p{Cc}/u.test(value) || value.length > LONGEST_SECRET ? { why: `${where} is not a single printable line` } : { value };
 }
 
@@ -38,8 +40,8 @@ function readFile(path: string): Read {
 }
 
 /** Why a secret cannot be read. Undefined if it can. */
-export function whyMissing(source: SecretSource): string | undefined {
-  const read = readSecret(source);
+export function whyMissing(source: SecretSource, form?: 'any text'): string | undefined {
+  const read = readSecret(source, form);
   return 'why' in read ? read.why : undefined;
 }
 
@@ -49,20 +51,21 @@ export function operatorSecrets({ logins, uploadLogin, fileSources }: Pick<Clust
   return new Map([
     ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
     ...[...logins].map(([registry, { username, password }]) => {
-      const login = `${username}:${valueOf(password, `the password for ${registry}`)}`;
+      const login = `${username}:${secretOf(password, `the password for ${registry}`)}`;
       return [loginSlot(registry).slot, Buffer.from(Buffer.from(login).toString('base64'))] as const;
     }),
     ...(uploadLogin === undefined
       ? []
       : [
-          [ACCESS_KEY_ID_SLOT.slot, Buffer.from(valueOf(uploadLogin.accessKeyId, 'the ID of the access key for uploads'))] as const,
-          [SECRET_ACCESS_KEY_SLOT.slot, Buffer.from(valueOf(uploadLogin.secretAccessKey, 'the access key for uploads'))] as const,
+          [ACCESS_KEY_ID_SLOT.slot, Buffer.from(secretOf(uploadLogin.accessKeyId, 'the ID of the access key for uploads'))] as const,
+          [SECRET_ACCESS_KEY_SLOT.slot, Buffer.from(secretOf(uploadLogin.secretAccessKey, 'the access key for uploads'))] as const,
         ]),
   ]);
 }
 
-function valueOf(source: SecretSource, what: string): string {
-  const read = readSecret(source);
+/** Throws `cluster-file-invalid` if the secret is missing. */
+export function secretOf(source: SecretSource, what: string, form?: 'any text'): string {
+  const read = readSecret(source, form);
   // It existed when the cluster file was read.
   if ('why' in read) throw new AppError('cluster-file-invalid', `${what} is missing: ${read.why}`);
   return read.value;

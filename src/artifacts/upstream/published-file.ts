@@ -7,7 +7,7 @@ import type { BinaryName } from '../artifact.ts';
 import { etcdPrograms } from '../artifact.ts';
 import type { Signer } from './signature.ts';
 import type { UpstreamSites } from './sites.ts';
-import { publicSites } from './sites.ts';
+import { publicSites, HELM_HOST } from './sites.ts';
 
 /** A file of a release, with its publisher's data for verifying it. */
 export interface PublishedFile {
@@ -59,7 +59,20 @@ export function publishedFiles({ versions, hasDynamicContainerd }: Release, arch
   ];
 }
 
-/** etcd is the only program that is also published for workstations. The catalogue has the digests for Linux only. */
+/** Helm, for nodes and workstations. The catalogue has the digests for Linux only. */
+export function publishedHelm(version: string, { os, architecture }: Platform): PublishedFile {
+  const url = `https://${HELM_HOST}/helm-v${version}-${os}-${architecture}.tar.gz`;
+  const sha256 = os === 'linux' ? publishedDigest('helm', version, architecture) : undefined;
+  return { url, version, sha256, sumsUrl: `${url}.sha256sum`, programs: { helm: `${os}-${architecture}/helm` }, isArchive: true };
+}
+
+/** kubectl for a workstation that is not Linux. It builds kustomizations there. */
+export function publishedKubectl(version: string, { os, architecture }: Platform): PublishedFile {
+  const url = `${publicSites.kubernetes}/release/v${version}/bin/${os}/${architecture}/kubectl`;
+  return { url, version, sha256: undefined, sumsUrl: `${url}.sha256`, signedBy: KUBERNETES_SIGNER, programs: { kubectl: '' }, isArchive: false };
+}
+
+/** etcd, for nodes and workstations. The catalogue has the digests for Linux only. */
 export function publishedEtcd(version: string, { os, architecture }: Platform, sites: UpstreamSites): PublishedFile {
   const [folder, name] = [`${sites.github}/etcd-io/etcd/releases/download/v${version}`, `etcd-v${version}-${os}-${architecture}`];
   return {

@@ -44,9 +44,12 @@ export class RegistryClient {
   readonly #base: string;
   readonly #repository: string;
   readonly #asking: FetchOptions;
-  #token: string | undefined;
+  readonly #login: string | undefined;
+  #authorization: string | undefined;
 
-  constructor(imageName: string, sites: UpstreamSites, asking: FetchOptions) {
+  /** `login` is `USER:PASSWORD`. */
+  constructor(imageName: string, sites: UpstreamSites, asking: FetchOptions, login?: string) {
+    this.#login = login && `Basic ${Buffer.from(login).toString('base64')}`;
     const [host = '', ...path] = repositoryOf(imageName).split('/');
     this.#repository = path.join('/');
     this.#base = `${sites.registry(host)}/v2/${this.#repository}`;
@@ -98,6 +101,7 @@ export class RegistryClient {
 
   /** `Bearer realm="https://...",service="...",scope="repository:...:pull"` (RFC 6750, and the distribution project's token page). */
   async #authorize(challenge: string): Promise<void> {
+    if (this.#login !== undefined && /^basic\b/i.test(challenge)) return void (this.#authorization = this.#login);
     const fields = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]));
     const realm = fields['realm'];
     if (realm === undefined || !/^https?:/.test(realm) || !URL.canParse(realm) || !/^bearer /i.test(challenge))
@@ -105,13 +109,16 @@ export class RegistryClient {
     const url = new URL(realm);
     url.searchParams.set('scope', `repository:${this.#repository}:pull`);
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
-    const { text } = await fetchText(url.href, this.#asking);
+    // A password must not leave TLS.
+    const isSafe = url.protocol === 'https:' || this.#base.startsWith('http:');
+    const { text } = await fetchText(url.href, this.#login !== undefined && isSafe ? { ...this.#asking, headers: { authorization: this.#login } } : this.#asking);
     const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(realm, text);
-    this.#token = token ?? accessToken;
+    const given = token ?? accessToken;
+    this.#authorization = given && `Bearer ${given}`;
   }
 
   #options(): FetchOptions {
-    const headers = (): Readonly<Record<string, string>> => (this.#token === undefined ? {} : { authorization: `Bearer ${this.#token}` });
+    const headers = (): Readonly<Record<string, string>> => (this.#authorization === undefined ? {} : { authorization: this.#authorization });
     return { ...this.#asking, login: { headers, renew: (challenge) => this.#authorize(challenge) } };
   }
 }

@@ -20,6 +20,7 @@ export function mirrorSites(base: string): UpstreamSites {
 
 /** Docker's registry has another host name than its images. */
 const REGISTRY_HOSTS: Readonly<Record<string, string>> = { 'docker.io': 'registry-1.docker.io' };
+export const HELM_HOST = 'get.helm.sh';
 const KEYS_HOST = 'tuf-repo-cdn.sigstore.dev';
 
 export const publicSites: UpstreamSites = {
@@ -30,7 +31,8 @@ export const publicSites: UpstreamSites = {
 };
 
 /** Translates a publisher's URL to the URL on these sites. */
-export function addressAt({ kubernetes, github }: UpstreamSites, published: string): string {
+export function addressAt({ kubernetes, github, registry }: UpstreamSites, published: string): string {
+  if (published.startsWith(`https://${HELM_HOST}/`)) return `${registry(HELM_HOST)}${published.slice(`https://${HELM_HOST}`.length)}`;
   const [site, path] = published.startsWith(`${publicSites.kubernetes}/`)
     ? [kubernetes, published.slice(publicSites.kubernetes.length)]
     : [github, published.slice(publicSites.github.length)];

@@ -14,7 +14,7 @@ import { archiveNames, imageNamesIn } from '../image-definitions.ts';
 import type { Fetching } from './fetch-file.ts';
 import { fetchFile } from './fetch-file.ts';
 import type { PublishedFile } from './published-file.ts';
-import { publishedFiles } from './published-file.ts';
+import { publishedFiles, publishedHelm } from './published-file.ts';
 import type { ImagePull } from './pull-images.ts';
 import { pullImages } from './pull-images.ts';
 import { publicSites } from './sites.ts';
@@ -33,7 +33,7 @@ export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'> {
 export function upstreamUnits(release: Release, architecture: Architecture, from: UpstreamPlace): readonly BuildUnit[] {
   const files = publishedFiles(release, architecture, publicSites).map((file) => fileUnit(file, from));
   const archives = archiveNames.map((name) => imagesUnit(name, release, from));
-  return [...files, ...archives];
+  return [...files, ...archives, fileUnit(publishedHelm(release.versions.helm, { os: 'linux', architecture }), from)];
 }
 
 /** A published file is the same on every mirror, so the recipe contains the publisher's URL. */

@@ -65,7 +65,7 @@ const bundle = buildCommand<BundleFlags, []>({
   parameters: {
     flags: {
       out: { kind: 'parsed', parse: parseFolder, placeholder: 'DIR', brief: 'folder for the bundle; complete files in it are kept' },
-      file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'use the Kubernetes release of this cluster file' },
+      file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'use the Kubernetes release and the add-ons of this cluster file' },
       ...kubernetesFlag,
       ...makerFlag,
       ...archFlag(`those in the lock of --file, or ${USUAL}`),

@@ -44,7 +44,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
     brief: 'remove the cluster and restore its machines',
     text: [
       'Shows what it would stop, remove and restore on each machine, and what stays. Then it asks. It knows the earlier state from a ledger on each machine.',
-      'Everything in the cluster is lost: objects, keys, and volumes on these machines. You can use the machines again at once.',
+      'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
       'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. kubewright does not reset machines without a ledger, and lists containers of other software. If something fails, run it again.',
     ].join('\n'),
     examples: [

@@ -1,5 +1,6 @@
 import type { Watched } from '../../model/part-lists.ts';
 import { apiPathOf } from '../addon-objects.ts';
+import { addonRecordsSection } from '../addons/addon-records.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, etcdctl, kubectl } from '../../shell/kubectl.ts';
@@ -56,6 +57,7 @@ const sections: readonly ScriptSection[] = [
   podSection(get),
   tokenSection(get),
   { name: 'records', shell: apiList(`/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=${encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`)}`) },
+  addonRecordsSection,
   { name: 'requests', shell: servingRequestsShell(get) },
   ...etcdMemberSections(members),
 ];

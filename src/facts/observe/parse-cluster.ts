@@ -4,6 +4,7 @@ import { foreignObjects } from '../../model/foreign.ts';
 import type { ForeignObjects } from '../../model/foreign.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
+import { parseAddonRecords } from '../addons/addon-records.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import { isIPv4Address } from '../../model/ranges.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
@@ -75,6 +76,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ...dnsAddressOf(objects<ServiceJson>('system')),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
+    ...parseAddonRecords(sections),
   });
 }
 

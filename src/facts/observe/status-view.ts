@@ -3,6 +3,8 @@ import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
+import type { AddonRecords } from '../addons/addon-records.ts';
+import { addonRecordsSection, parseAddonRecords } from '../addons/addon-records.ts';
 import { DEPARTED_NODES, departedIn } from '../departed-nodes.ts';
 import type { DepartedNodes } from '../departed-nodes.ts';
 import type { ClusterOverview } from '../probes/cluster-overview.ts';
@@ -17,6 +19,7 @@ export type StatusView = ClusterOverview & {
   readonly via: HostId;
   /** Absent if there are none. */
   readonly departed?: DepartedNodes;
+  readonly addonRecords?: AddonRecords;
 };
 
 /** Short, because a user waits. A member that has not answered by then counts as not healthy. */
@@ -28,6 +31,7 @@ export function statusScript(): string {
   const sections = [
     ...overviewSections(apiGet),
     { name: 'departed', shell: apiList(`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`) },
+    addonRecordsSection,
     ...etcdMemberSections(members),
   ];
   return sectionScript(sections, API_ACCESS);
@@ -40,7 +44,7 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
     if (why !== undefined) return unknown(`${via}: ${why}`);
     const departed = departedIn(configMapsOf(sections.get('departed'))[0]?.[1]);
-    return known({ via, ...parseOverview(sections), ...(Object.keys(departed).length > 0 && { departed }) });
+    return known({ via, ...parseOverview(sections), ...parseAddonRecords(sections), ...(Object.keys(departed).length > 0 && { departed }) });
   } catch (error) {
     // The objects do not have the form of API objects, so the whole answer is rejected.
     return unknown(`${via}: its answer cannot be read: ${error instanceof Error ? error.message : String(error)}`);

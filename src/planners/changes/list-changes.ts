@@ -88,7 +88,7 @@ function dnsAddressChange({ network, dns }: ClusterWide, applied: AppliedSetting
 
 /** If a run died before it recorded the settings, the cluster shows only a plugin that kubewright installed. */
 function pluginInstalled(board: DraftBoard): string | undefined {
-  return Object.values(networkPlugins).find((plugin) => plugin.owner === 'kubewright' && isInstalled(board, plugin))?.name;
+  return Object.values(networkPlugins).find((plugin) => plugin.owner === 'kubewright' && plugin.isEntry !== true && isInstalled(board, plugin))?.name;
 }
 
 function pluginChange({ network: { plugin } }: ClusterWide, found: string | undefined): readonly ClusterChange[] {

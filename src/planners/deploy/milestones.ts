@@ -2,6 +2,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { AddonSteps } from '../addons/plan-addons.ts';
 import type { StepsByNode, SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
 import { unrefused, ofNodes } from '../board/step-handle.ts';
+import type { EntrySteps } from '../entries/plan-entries.ts';
 import type { Creation } from '../nodes/init.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';
@@ -36,6 +37,9 @@ export interface Milestones {
   readonly proofs: StepsByNode;
   readonly kubeProxy: SomeStep;
   readonly addons: AddonSteps;
+  readonly entries: EntrySteps;
+  /** Waits until the cluster works. */
+  readonly ready: SomeStep;
   /** Lists the addresses for which kubelets get certificates. */
   readonly addresses: SomeStep;
   readonly settings: SettingsSteps;

@@ -8,6 +8,7 @@ import { encryptSecrets } from './phases/encrypt-secrets.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
 import { installAddons } from './phases/install-addons.ts';
+import { installNetworkEntries, installEntries } from './phases/install-entries.ts';
 import { join } from './phases/join.ts';
 import { prepare } from './phases/prepare.ts';
 import { rejoin } from './phases/rejoin.ts';
@@ -42,6 +43,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(create)
     .next(serveApi)
     .next(installAddons)
+    .next(installNetworkEntries)
     .next(changeSettings)
     .next(switchKubeProxy)
     .next(announceMoves)
@@ -52,5 +54,6 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(remove)
     .next(encryptSecrets)
     .next(settle)
+    .next(installEntries)
     .next(closeFirewalls).reached;
 }

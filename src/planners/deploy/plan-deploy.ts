@@ -13,6 +13,7 @@ import type { Features } from '../../model/features.ts';
 import { partsOf } from '../../parts/parts-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
+import type { AddonWork } from '../entries/addon-work.ts';
 import type { ArtifactRefs } from '../machine/artifact-refs.ts';
 import type { Change, Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
@@ -60,6 +61,8 @@ export interface DeployInput {
   readonly until?: string | undefined;
   /** A backup that becomes the contents of the cluster. If the machines have a cluster already, the plan is that of any other run. */
   readonly restoration?: Restoration | undefined;
+  /** What charts and manifests need. The caller has rendered them and compared them with the cluster. */
+  readonly addonWork?: readonly AddonWork[] | undefined;
 }
 
 export interface DeployAnswer {
@@ -163,7 +166,7 @@ function planningOf(input: DeployInput, board: DraftBoard, start: Start, found: 
   const { wide } = cluster;
   const restoration = 'init' in start ? input.restoration : undefined;
   const defaults = restoration?.defaults ?? defaultsFrom(board, start, wide);
-  return { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, restoration, ...found };
+  return { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, restoration, addonWork: input.addonWork, ...found };
 }
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */

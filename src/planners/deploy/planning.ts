@@ -14,6 +14,7 @@ import type { Parts } from '../../parts/parts-of.ts';
 import type { HostId, Slot } from '../../plan/plan.ts';
 import { toHostId, slotId } from '../../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../../facts/decisions/conntrack.ts';
+import type { AddonWork } from '../entries/addon-work.ts';
 import type { ArtifactRefs } from '../machine/artifact-refs.ts';
 import type { ServingNode } from '../board/step-types.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -33,6 +34,8 @@ export interface Planning {
   readonly defaults: Features;
   readonly parts: Parts;
   readonly isContent: IsContent;
+  /** What charts and manifests need, in the order of their steps. */
+  readonly addonWork?: readonly AddonWork[] | undefined;
   /** Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user. */
   readonly leftOut: ReadonlyMap<string, string>;
   /** Set if a backup becomes the contents of the new cluster. */

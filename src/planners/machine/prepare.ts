@@ -11,6 +11,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import type { NodeContext, Role } from '../../model/cluster.ts';
 import { archivesOf, programsOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { addonImageActions } from '../entries/plan-entries.ts';
 import { firstKeysActions } from '../rotate/adopt-encryption.ts';
 import { artifactRef, blobOf } from './artifact-refs.ts';
 import type { StepHandle } from '../board/step-handle.ts';
@@ -119,7 +120,7 @@ function draftPrepare(planning: Planning, context: NodeContext, turns: Turns, ac
       ? turns.require({ id: prepareId, title: 'prepare the machine', on: { hostId }, actions: actions.filter((action) => !later.includes(action)) })
       : turns.refuse(prepareId, hostId, leftOut);
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
-  const images = board.add({ id: imagesId, title, on: { hostId }, needs: after(machine), actions: imageActions(planning, context) });
+  const images = board.add({ id: imagesId, title, on: { hostId }, needs: after(machine), actions: [...imageActions(planning, context), ...addonImageActions(planning, context)] });
   const programs = board.add({ id: `${name}/programs`, title: 'install the programs of Kubernetes', on: { hostId }, needs: after(machine, images), actions: later });
   return { machine, images, programs };
 }

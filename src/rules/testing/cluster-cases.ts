@@ -6,9 +6,9 @@ import { known } from '../../plan/fact.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import * as broken from './broken-inputs.ts';
-import { healthyClusterFacts, healthyPodView, withCluster, withHost } from './healthy-snapshot.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { healthyClusterFacts, healthyPodView, withCluster, withHost, healthyInput } from './healthy-snapshot.ts';
 
 const KUBEADM = 'kube-system/kubeadm-config';
 
@@ -182,6 +182,27 @@ export const clusterCases: readonly BrokenCase[] = [
   ],
   ['a proxy that does not answer', broken.withProxy('w-1', { answers: false, why: 'Connection refused' }), 'proxy-upstreams', 'w-1', 'Connection refused'],
   ['CoreDNS on one node', withWorkload('coredns', { podNodes: ['w-1', 'w-1'] }), 'replicas-spread', undefined, 'all pods of kube-system/Deployment/coredns run on w-1'],
+  [
+    'a chart whose last change did not finish',
+    {
+      ...healthyInput,
+      addons: known({
+        health: [{ name: 'shop', type: 'chart', namespace: 'shop', version: '1.0.0', inFile: true, state: 'unfinished', problems: ['its last change did not finish'] }],
+        unbundled: [],
+      }),
+    },
+    'addon-unhealthy',
+    undefined,
+    'shop: its last change',
+  ],
+  [
+    'an image of an operator',
+    { ...healthyInput, addons: known({ health: [], unbundled: ['registry.example.com/db:1'] }) },
+    'image-not-bundled',
+    undefined,
+    'registry.example.com/db:1',
+  ],
+  ['a claim without a volume', { ...healthyInput, presetProofs: known({ gateway: '', storage: 'no pod could write' }) }, 'preset-broken', undefined, 'storage: no pod could write'],
   ['flannel without a ready pod', withWorkload('kube-flannel-ds', { ready: 0 }), 'addon-down', undefined, 'kube-flannel-ds has no pod that is ready'],
   ['one replica of CoreDNS', withWorkload('coredns', { ready: 1 }), 'replicas-spread', undefined, 'has 1 pods ready'],
   [

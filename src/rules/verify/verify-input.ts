@@ -1,3 +1,5 @@
+import type { AddonHealth } from '../../facts/addons/addon-health.ts';
+import type { PresetProofs } from '../../facts/addons/preset-proofs.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import type { Observed } from '../../facts/observed.ts';
@@ -20,6 +22,10 @@ export interface VerifyInput extends IdentityInput {
   /** The API servers that each host reaches, by node. */
   readonly reach: Readonly<Record<string, Observed<ReachFacts>>>;
   readonly podView: Observed<PodViewFacts>;
+  /** Absent if the file has no charts and no manifests. `unbundled`: images of pods, if add-ons came from a bundle. */
+  readonly addons?: Observed<{ readonly health: readonly AddonHealth[]; readonly unbundled: readonly string[] }>;
+  /** Absent if the file has no presets, or if no pods may be started. */
+  readonly presetProofs?: Observed<PresetProofs>;
   readonly now: Date;
 }
 

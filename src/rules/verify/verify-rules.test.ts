@@ -75,6 +75,8 @@ describe('what could not be seen', () => {
     snapshot: { hosts: {}, cluster: lost },
     reach: {},
     podView: lost,
+    addons: lost,
+    presetProofs: lost,
   };
 
   it.each(verifyRules.filter(({ code }) => code !== 'api-not-ready').map((rule) => [rule.code, rule] as const))('is never a pass: %s', (_, rule) => {

@@ -1,3 +1,4 @@
+import { checkAddons } from './addons.ts';
 import { checkNodeAddresses } from './addresses-in-settings.ts';
 import type { Check } from './check.ts';
 import { checkConfigurationFields } from './configuration-fields.ts';
@@ -50,4 +51,5 @@ export const allChecks: readonly Check[] = [
   checkProxy,
   checkDistribution,
   checkSecrets,
+  checkAddons,
 ];

@@ -29,6 +29,14 @@ function secretsIn({ spec }: PartlyClusterFile): readonly NamedSecret[] {
       what: `the password for ${name}`,
       secret: registry?.credentials?.password,
     })),
+    ...Object.entries(spec?.addons?.charts ?? {}).flatMap(([name, chart]) => [
+      { path: ['spec', 'addons', 'charts', name, 'credentials', 'password'], what: `the password for the chart ${name}`, secret: chart?.credentials?.password },
+      ...Object.entries(chart?.secretValues ?? {}).map(([key, secret]) => ({
+        path: ['spec', 'addons', 'charts', name, 'secretValues', key],
+        what: `a secret value of ${name}`,
+        secret,
+      })),
+    ]),
     { path: [...place, 'accessKeyId'], what: 'the ID of the access key for uploads', secret: upload?.accessKeyId },
     { path: [...place, 'secretAccessKey'], what: 'the access key for uploads', secret: upload?.secretAccessKey },
   ];

@@ -1,6 +1,7 @@
 import { awaitedWorkloads } from '../../addons/part-actions.ts';
+import { planEarlyReady } from '../../entries/plan-entries.ts';
 import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
-import { isRefused, finished, ofNodes, after } from '../../board/step-handle.ts';
+import { isRefused, finished, ofNodes, after, unrefused } from '../../board/step-handle.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
 import { isControlPlane } from '../planning.ts';
@@ -10,16 +11,18 @@ import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
 const READY_SECONDS = 180;
+/** Nodes may have to pull the images of a network plugin that is a chart. */
+const PULLED_READY_SECONDS = 600;
 const ROLLOUT_SECONDS = 180;
 
 export const READY_STEP = 'cluster/ready';
 export const JOINED_READY_STEP = 'cluster/joined-ready';
 export const REVOKE_STEP = 'cluster/tokens';
 
-type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'upgraded' | 'secrets' | 'joins' | 'certificates' | 'removed'>;
+type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'entries' | 'upgraded' | 'secrets' | 'joins' | 'certificates' | 'removed'>;
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
-export function settle(deployment: Deployment, reached: Before): object {
+export function settle(deployment: Deployment, reached: Before): Reached<'ready'> {
   const { planning, concerned } = deployment;
   const { repairs, joins, proofs, creation } = reached;
   const changes = [
@@ -28,12 +31,12 @@ export function settle(deployment: Deployment, reached: Before): object {
     // DaemonSets wait for the pods of a node until its object is deleted.
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
   ];
-  const ready = planReady(deployment, reached, changes);
+  const ready = planReady(deployment, reached, [...changes, planEarlyReady(planning, reached.entries, after(...unrefused(changes)))]);
   if (isRefused(ready)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({ id: REVOKE_STEP, title: 'revoke bootstrap tokens', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal({ kind: 'tokens-revoked' })] });
-  return {};
+  return { ready };
 }
 
 /** Waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not wait. */
@@ -46,7 +49,7 @@ function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kub
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
     needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
     actions: [
-      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: READY_SECONDS }),
+      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: planning.parts.network.isEntry === true ? PULLED_READY_SECONDS : READY_SECONDS }),
       ...awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
   });

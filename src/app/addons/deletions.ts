@@ -1,0 +1,66 @@
+import type { AddonRecord } from '../../facts/addons/addon-records.ts';
+import { recordedRefs } from '../../facts/addons/addon-records.ts';
+import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import type { ListedObject } from '../../facts/addons/object-listing.ts';
+import { apiPathIn, isBuiltIn } from '../../model/api-kinds.ts';
+import { CRD, identityOf, objectWords } from '../../model/api-object.ts';
+import type { ObjectRef } from '../../model/part-lists.ts';
+import type { Doomed } from '../../planners/entries/addon-work.ts';
+import { managerOf } from '../../shell/addon-shell.ts';
+import type { AddonConsent } from '../consents/addon-consents.ts';
+
+/** The API server rejects their deletion, or the cluster needs them. */
+const LASTING_NAMESPACES = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
+
+/** Custom resources and their CRDs go while their controller runs. A claim goes only after the pods that use it. */
+function rankOf(ref: ObjectRef): number {
+  if (!isBuiltIn(ref)) return 0;
+  if (ref.kind === CRD) return 1;
+  if (/WebhookConfiguration$|^APIService$/.test(ref.kind)) return 2;
+  return ['PersistentVolumeClaim', 'PersistentVolume', 'Namespace'].indexOf(ref.kind) + 4;
+}
+
+export interface Leavers {
+  /** In the order of their deletion. */
+  readonly doomed: readonly Doomed[];
+  readonly kept: readonly ObjectRef[];
+}
+
+/** The recorded objects of an add-on that exist and that no add-on wants any more. `isWanted` takes the result of `identityOf`. */
+export function leaversOf(addon: string, record: AddonRecord | undefined, live: LiveAddons, isWanted: (identity: string) => boolean): Leavers {
+  if (record === undefined) return { doomed: [], kept: [] };
+  const isChart = record.about.type === 'chart';
+  const uids = new Set(record.objects.map(({ uid }) => uid));
+  const existing = [...new Set(recordedRefs(record).map(identityOf))].filter((identity) => !isWanted(identity)).flatMap((identity) => live.objects.get(identity) ?? []);
+  // An unfinished step has recorded no UIDs, but has left its marks. Helm deletes by name, so its marks always count.
+  const isMarked = ({ ref, release, fields }: ListedObject): boolean =>
+    isChart ? release === addon : managerOf(addon) in fields && record.pending.some((each) => identityOf(each) === identityOf(ref));
+  const goes = (object: ListedObject): boolean =>
+    (isChart ? isMarked(object) : uids.has(object.uid) || isMarked(object)) && !object.isKept && !(object.ref.kind === 'Namespace' && LASTING_NAMESPACES.includes(object.ref.name));
+  const doomed = existing.filter(goes).flatMap(({ ref, uid }) => {
+    const path = apiPathIn(live.kinds, ref);
+    return path === undefined ? [] : [{ object: ref, path, uid }];
+  });
+  return { doomed: doomed.sort((a, b) => rankOf(a.object) - rankOf(b.object)), kept: existing.filter((object) => !goes(object)).map(({ ref }) => ref) };
+}
+
+const DESTRUCTIVE = [
+  { code: 'delete-crds', kinds: [CRD], loss: 'with all their resources' },
+  { code: 'delete-namespaces', kinds: ['Namespace'], loss: 'with everything in them' },
+  { code: 'delete-claims', kinds: ['PersistentVolumeClaim', 'PersistentVolume'], loss: 'with their data' },
+] as const;
+
+const NAMED = 5;
+
+/** `A, B and 3 more`. */
+export function someWords(refs: readonly ObjectRef[]): string {
+  return `${refs.slice(0, NAMED).map(objectWords).join(', ')}${refs.length > NAMED ? ` and ${refs.length - NAMED} more` : ''}`;
+}
+
+/** Deletions that destroy more than the object itself. */
+export function deletionConsents(addon: string, doomed: readonly Doomed[]): readonly AddonConsent[] {
+  return DESTRUCTIVE.flatMap(({ code, kinds, loss }) => {
+    const refs = doomed.map(({ object }) => object).filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === ref.kind));
+    return refs.length === 0 ? [] : [{ code, addon, why: `these are deleted ${loss}: ${someWords(refs)}` }];
+  });
+}

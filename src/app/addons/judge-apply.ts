@@ -1,0 +1,162 @@
+import type { ObjectChangeJson } from '../../contract/addon-change.ts';
+import type { AddonAbout } from '../../facts/addons/addon-records.ts';
+import { recordedRefs } from '../../facts/addons/addon-records.ts';
+import type { DryRun } from '../../facts/addons/dry-run.ts';
+import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
+import type { ApiObject } from '../../model/api-object.ts';
+import { below, identityOf, isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import type { AddonInput, ApplyWork, Doomed } from '../../planners/entries/addon-work.ts';
+import { addonSlot, secretSlot } from '../../planners/entries/addon-work.ts';
+import type { AddonConsent } from '../consents/addon-consents.ts';
+import { secretsFile } from './addon-inputs.ts';
+import { deletionConsents, leaversOf, someWords } from './deletions.ts';
+import type { ObjectVerdict } from './judge-object.ts';
+import { judgeObject } from './judge-object.ts';
+import { fieldId, hookEvents } from './render-chart.ts';
+import type { Rendering } from './rendering.ts';
+import { redactorOf } from './secret-redactor.ts';
+import type { Standing } from './standing.ts';
+import type { Verdict } from './verdict.ts';
+import { leavingChanges } from './verdict.ts';
+
+/** An add-on that may need a change, with its objects. */
+export interface Rendered extends Standing {
+  readonly rendering: Rendering;
+}
+
+export interface ApplyContext {
+  readonly live: LiveAddons;
+  /** By `identityOf`. */
+  readonly dryRuns: ReadonlyMap<string, DryRun>;
+  readonly isRunning: boolean;
+  readonly isWanted: (identity: string) => boolean;
+  /** Kinds whose CRDs this plan applies, by `kindName`. */
+  readonly changingKinds: ReadonlySet<string>;
+  readonly about: AddonAbout;
+  readonly needs: readonly string[];
+  readonly isEarly: boolean;
+}
+
+interface Judged extends ObjectVerdict {
+  readonly object: ApiObject;
+  readonly live: ApiObject | undefined;
+}
+
+export const objectsOf = ({ first, others }: Rendering): readonly ApiObject[] => [...first, ...others];
+export const kindsOfRendering = (rendering: Rendering): readonly string[] => kindsDefinedBy(objectsOf(rendering)).map(kindName);
+
+/** The hooks that run at one of these events, for people. */
+export function hookWords({ hooks }: Rendering, events: RegExp): readonly string[] {
+  return hooks.flatMap((hook) => {
+    const own = hookEvents(hook).filter((event) => events.test(event));
+    return own.length === 0 ? [] : [`${hook.kind} ${String(below(hook, 'metadata', 'name') ?? below(hook, 'metadata', 'generateName'))} (${own.join(', ')})`];
+  });
+}
+
+function judgeObjects({ inputs, record, rendering }: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
+  const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
+  const random = new Set(rendering.random.map(fieldId));
+  const redact = redactorOf(inputs);
+  return objectsOf(rendering).map((object) => {
+    const ref = refOf(object);
+    const run = dryRuns.get(identityOf(ref));
+    const verdict = judgeObject(object, run, {
+      unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
+      isAnswerOld: changingKinds.has(kindName(ref)),
+      isRandom: (path) => random.has(fieldId({ object: ref, path })),
+      isHidden: (path) => hidden.some((id) => id === '*' || id.startsWith(fieldId({ object: ref, path }))),
+      redact,
+    });
+    return { ...verdict, object, live: run?.live };
+  });
+}
+
+/** Undefined if a suspect add-on turns out to be as the file has it. */
+export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict | undefined {
+  const { inputs, record, release, rendering, state, why } = rendered;
+  const { name, isNetwork } = inputs.entry;
+  const judged = judgeObjects(rendered, context);
+  const differs = ({ object, live, change, problem }: Judged): boolean => (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
+  if (state === 'suspect' && !judged.some(differs)) return undefined;
+  const found = leaversOf(name, record, context.live, context.isWanted);
+  // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
+  const leavers = isNetwork && inputs.entry.type === 'manifests' ? { doomed: [], kept: [...found.doomed.map(({ object }) => object), ...found.kept] } : found;
+  const replaced = judged.flatMap((each) => replacementOf(each, context.live));
+  const takeOver = takeOverConsents(rendered, judged);
+  const objects: readonly ObjectChangeJson[] = [...judged.flatMap(({ change }) => change ?? []), ...leavingChanges(leavers)];
+  const work = { ...workOf(rendered, judged, context), replaced, pruned: leavers.doomed };
+  const isUpgrade = release?.wasDeployed === true;
+  const regenerated = isUpgrade ? rendering.random.map(({ object, path }) => `${objectWords(object)} ${path}`) : [];
+  const replace: readonly AddonConsent[] =
+    replaced.length === 0
+      ? []
+      : [{ code: 'replace', addon: name, why: `fields that cannot change differ, so these are deleted and made again: ${someWords(replaced.map(({ object }) => object))}` }];
+  return {
+    work,
+    change: { name, operation: work.operation, why, objects, regenerated, hooks: hookWords(rendering, isUpgrade ? /-upgrade$/ : /-install$/), notes: [] },
+    consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed])],
+    problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
+    given: givenOf(rendered),
+  };
+}
+
+function replacementOf({ object, live, change }: Judged, { kinds }: LiveAddons): readonly Doomed[] {
+  const [path, uid] = [apiPathIn(kinds, refOf(object)), live?.metadata.uid];
+  return change?.change === 'replace' && path !== undefined && uid !== undefined ? [{ object: refOf(object), path, uid }] : [];
+}
+
+/** Several add-ons and people use a namespace, and kubewright itself creates that of an entry. */
+function takeOverConsents({ inputs: { entry }, record, release }: Rendered, judged: readonly Judged[]): readonly AddonConsent[] {
+  const own = new Set((record === undefined ? [] : recordedRefs(record)).map(identityOf));
+  const isOfRelease = (live: ApiObject): boolean => release !== undefined && live.metadata.annotations?.['meta.helm.sh/release-name'] === entry.name;
+  const foreign = judged
+    .filter(({ object, live }) => live !== undefined && object.kind !== 'Namespace' && !isOfRelease(live) && !own.has(identityOf(refOf(object))))
+    .map(({ object }) => refOf(object));
+  const reasons = [
+    ...(release?.isOwn === false ? [`kubewright did not make revision ${release.revision} of the release ${entry.namespace}/${entry.name}, which is ${release.status}`] : []),
+    ...(record?.about.isBootstrapOnly === true && !entry.isBootstrapOnly ? ['it was left to other software'] : []),
+    ...(foreign.length === 0 ? [] : [`these exist already: ${someWords(foreign)}`]),
+  ];
+  return reasons.map((why) => ({ code: 'take-over', addon: entry.name, why }));
+}
+
+function workOf({ inputs, record, release, rendering, state }: Rendered, judged: readonly Judged[], context: ApplyContext): Omit<ApplyWork, 'replaced' | 'pruned'> {
+  const { entry, digest } = inputs;
+  const { about, needs, isEarly } = context;
+  const pending = new Map([...(record?.pending ?? []), ...objectsOf(rendering).map(refOf)].map((ref) => [identityOf(ref), ref]));
+  const isStranger = ({ object, live }: Judged): boolean =>
+    rendering.others.includes(object) && (object.kind === 'Namespace' || (live !== undefined && live.metadata.annotations?.['meta.helm.sh/release-name'] !== entry.name));
+  // kubectl cannot wait for workloads whose pods are replaced by hand.
+  const rolls = (object: ApiObject): boolean => isWorkload(object) && below(object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
+  return {
+    operation: state === 'install' || state === 'upgrade' ? state : 'repair',
+    name: entry.name,
+    entry,
+    about,
+    digest,
+    needs,
+    isEarly,
+    released: [],
+    pending: [...pending.values()],
+    first: rendering.first.map(refOf),
+    hasOthers: rendering.others.length > 0,
+    workloads: rendering.others.filter(rolls).map(refOf),
+    forces: judged.some(({ change }) => change?.owners !== undefined),
+    takesOver: release?.isOwn === false || judged.some(isStranger),
+    withoutIgnored: rendering.withoutIgnored,
+  };
+}
+
+function givenOf({ inputs, rendering }: Rendered): Verdict['given'] {
+  const { name } = inputs.entry;
+  const stream = (objects: readonly ApiObject[]): Buffer => Buffer.from(objects.map((object) => `${JSON.stringify(object)}\n`).join(''));
+  const files: Partial<Record<AddonInput, Buffer>> =
+    rendering.archive === undefined
+      ? { first: stream(rendering.first), objects: stream(rendering.others) }
+      : { first: stream(rendering.first), chart: rendering.archive, values: Buffer.from(JSON.stringify(inputs.values)), 'secret-values': Buffer.from(secretsFile(inputs).text) };
+  return [
+    ...Object.entries(files).map(([input, bytes]) => [addonSlot(name, input as AddonInput).slot, bytes] as const),
+    ...inputs.secrets.map(({ value }, index) => [secretSlot(name, index), Buffer.from(value)] as const),
+  ];
+}

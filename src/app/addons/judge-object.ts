@@ -1,0 +1,62 @@
+import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
+import type { DryRun } from '../../facts/addons/dry-run.ts';
+import type { ApiObject } from '../../model/api-object.ts';
+import { isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import { changedFields, fieldsIn, isSecret, shownFields, withPlainData } from './object-fields.ts';
+
+export interface ObjectContext {
+  /** Why an object has no dry run. */
+  readonly unchecked: string;
+  /** This plan changes something that the API server's answer depends on, such as the CRD. */
+  readonly isAnswerOld: boolean;
+  readonly isRandom: (path: string) => boolean;
+  readonly isHidden: (path: string) => boolean;
+  readonly redact: (text: string) => string;
+}
+
+export interface ObjectVerdict {
+  /** Undefined if it stays as it is, apart from random fields. */
+  readonly change?: ObjectChangeJson;
+  /** Why the API server rejects it. */
+  readonly problem?: string;
+}
+
+/** The words of the API server for fields that cannot change. */
+const IMMUTABLE = /immutable|cannot change roleRef|may not change once set|updates to \w+( spec)? (for fields other than .* )?are forbidden|pod updates may not change/i;
+/** Its namespace, its account or a webhook may come only with this run. */
+const NOT_YET = /namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|no (Priority|Runtime)Class|violates PodSecurity/;
+
+/** Compares an object with the cluster, by the API server's dry run. */
+export function judgeObject(object: ApiObject, run: DryRun | undefined, context: ObjectContext): ObjectVerdict {
+  const words = objectWords(refOf(object));
+  if (run === undefined) return { change: { object: words, change: 'create', unchecked: context.unchecked } };
+  const { live, result, conflicts } = run;
+  const change = live === undefined ? 'create' : 'update';
+  if ('object' in result)
+    return live === undefined ? { change: { object: words, change } } : updateOf(object, changedFields(fieldsIn(live), fieldsIn(result.object)), conflicts, context);
+  // The API server quotes wrong values.
+  const message = context.redact(
+    isSecret(object) || context.isHidden('') ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)') : result.message,
+  );
+  if (live !== undefined && IMMUTABLE.test(result.message)) {
+    const fields = changedFields(fieldsIn(live), fieldsIn(withPlainData(object))).filter(({ to }) => to !== undefined);
+    return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
+  }
+  if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message)) return { change: { object: words, change, unchecked: message } };
+  return { problem: `the API server rejects ${words}: ${message}` };
+}
+
+function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts: DryRun['conflicts'], context: ObjectContext): ObjectVerdict {
+  const fields = all.filter(({ path }) => !context.isRandom(path));
+  const owners = conflicts.map(({ field, manager }) => `${context.redact(field.replace(/^\./, ''))} from ${manager}`);
+  if (fields.length + owners.length === 0) return {};
+  const restarts = isWorkload(object) && all.some(({ path }) => path.startsWith('spec.template.'));
+  return {
+    change: { object: objectWords(refOf(object)), change: 'update', ...shown(object, fields, context), ...(owners.length > 0 && { owners }), ...(restarts && { restarts }) },
+  };
+}
+
+function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+  const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redact(`${from} ${to}`) !== `${from} ${to}`;
+  return shownFields(fields, (field) => (isSecret(object) && field.path.startsWith('data')) || isHidden(field.path) || quotesSecret(field));
+}

@@ -1,0 +1,40 @@
+import type { AddonRecord } from '../../facts/addons/addon-records.ts';
+import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import { isBuiltIn } from '../../model/api-kinds.ts';
+import { CRD } from '../../model/api-object.ts';
+import { count } from '../../util/count.ts';
+import { deletionConsents, leaversOf } from './deletions.ts';
+import type { Verdict } from './verdict.ts';
+import { leavingChanges, plainVerdict } from './verdict.ts';
+
+const WHY = 'it is no longer in the cluster file';
+
+export interface RemovalContext {
+  readonly live: LiveAddons;
+  readonly isWanted: (identity: string) => boolean;
+  readonly needs: readonly string[];
+}
+
+/** For an add-on that has left the cluster file. */
+export function judgeRemoval(name: string, record: AddonRecord, { live, isWanted, needs }: RemovalContext): Verdict {
+  const { about, digest, pending } = record;
+  const base = { name, about, digest, needs, released: [] };
+  if (about.isBootstrapOnly) return plainVerdict({ ...base, operation: 'forget' }, `${WHY}, and other software owns it`);
+  const leavers = leaversOf(name, record, live, isWanted);
+  const { doomed } = leavers;
+  // A chart with hooks for its removal needs its resources until they have run.
+  const isOrdered = about.type === 'chart' && about.deleteHooks.length === 0;
+  const beforeHelm = isOrdered ? doomed.filter(({ object }) => !isBuiltIn(object)).length : 0;
+  const crds = isOrdered ? doomed.filter(({ object }) => object.kind === CRD).map(({ object }) => object.name) : [];
+  const plain = plainVerdict({ ...base, operation: 'remove', pending, doomed, beforeHelm, crds }, WHY);
+  const hooks = about.deleteHooks.length === 0 ? '' : ` Helm runs its hooks, which may destroy data: ${about.deleteHooks.join(', ')}`;
+  return {
+    ...plain,
+    change: { ...plain.change, objects: leavingChanges(leavers), hooks: about.deleteHooks },
+    consents: [
+      { code: 'remove-addon', addon: name, why: `${WHY}, so apply deletes ${count(doomed.length, 'object')}${hooks === '' ? '' : `.${hooks}`}` },
+      ...deletionConsents(name, doomed),
+    ],
+    problems: about.isNetwork ? [`${name} is the network plugin, and a running cluster keeps its plugin. Put it back into the cluster file`] : [],
+  };
+}

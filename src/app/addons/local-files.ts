@@ -1,0 +1,103 @@
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { AddonEntry } from '../../model/addon-entry.ts';
+import { below, isMap, itemsOf, textOf } from '../../model/api-object.ts';
+import { compareStrings } from '../../util/canonical-json.ts';
+import { systemWords } from '../../util/system-words.ts';
+import { invalidAddon } from './addon-error.ts';
+import { parseDocuments } from './parse-objects.ts';
+
+/** By absolute path, in the order of the paths. */
+export type Files = ReadonlyMap<string, Buffer>;
+
+const KUSTOMIZATIONS = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+const MANIFEST = /\.(ya?ml|json)$/;
+/** Far above any chart. More means that the path names another folder. */
+const LARGEST_BYTES = 64 * 1024 * 1024;
+
+/** Reads files and folders, and follows links. Throws `addon-invalid`. */
+class Reader {
+  readonly #addon: string;
+  readonly #files = new Map<string, Buffer>();
+  #sizeBytes = 0;
+
+  constructor(addon: string) {
+    this.#addon = addon;
+  }
+
+  get files(): Files {
+    return new Map([...this.#files].sort(([a], [b]) => compareStrings(a, b)));
+  }
+
+  /** `takes` chooses among the entries of folders. `above`: the real paths of the folders that lead here. */
+  async add(path: string, takes: (name: string, isFolder: boolean) => boolean, above: readonly string[] = []): Promise<void> {
+    const found = await this.#attempt(path, () => stat(path));
+    if (above.length > 0 && !takes(basename(path), found.isDirectory())) return;
+    if (found.isDirectory()) {
+      const real = await realpath(path);
+      if (above.includes(real)) throw invalidAddon(this.#addon, `${path} is a link to a folder above it`);
+      for (const name of await this.#attempt(path, () => readdir(path))) await this.add(join(path, name), takes, [...above, real]);
+      return;
+    }
+    if (!found.isFile()) throw invalidAddon(this.#addon, `${path} is not a regular file`);
+    this.#sizeBytes += found.size;
+    if (this.#sizeBytes > LARGEST_BYTES) throw invalidAddon(this.#addon, `its files have more than 64 MiB, at ${path}`);
+    this.#files.set(path, await this.#attempt(path, () => readFile(path)));
+  }
+
+  /** Any text of a kustomization that names a file counts as used, and so does every kustomization that it names. */
+  async addKustomization(file: string): Promise<void> {
+    if (this.#files.has(file)) return;
+    await this.add(file, () => true);
+    const [document] = parseDocuments(this.#files.get(file)?.toString('utf8') ?? '', { addon: this.#addon, file });
+    const parts = ['resources', 'bases', 'components'].flatMap((key) => itemsOf(below(document, key)).map(textOf));
+    for (const text of textsIn(document)) {
+      const path = resolve(dirname(file), text.slice(text.indexOf('=') + 1));
+      const found = await stat(path).catch(() => undefined);
+      if (found === undefined && parts.includes(text))
+        throw invalidAddon(this.#addon, `${file} names ${text}, which is not on your workstation`, {
+          hint: 'copy remote resources into the folder, so that every run applies the same ones',
+        });
+      const inner = found?.isDirectory() === true ? await kustomizationIn(path) : undefined;
+      if (inner !== undefined) await this.addKustomization(inner);
+      else if (found?.isFile() === true) await this.add(path, () => true);
+    }
+  }
+
+  async #attempt<T>(path: string, work: () => Promise<T>): Promise<T> {
+    return work().catch((cause: unknown) => {
+      throw invalidAddon(this.#addon, `${path} cannot be read: ${systemWords(cause)}`, { cause });
+    });
+  }
+}
+
+const textsIn = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : (isMap(value) ? Object.values(value) : itemsOf(value)).flatMap(textsIn));
+
+/** The path of a folder's kustomization, if it has one. */
+export async function kustomizationIn(folder: string): Promise<string | undefined> {
+  const names = await readdir(folder).catch((): readonly string[] => []);
+  const name = KUSTOMIZATIONS.find((each) => names.includes(each));
+  return name && join(folder, name);
+}
+
+/** The files of a local chart or of local manifests. Empty for other sources. */
+export async function sourceFiles({ name, type, from }: AddonEntry): Promise<Files> {
+  const reader = new Reader(name);
+  if (from.at !== 'local') return reader.files;
+  const kustomization = type === 'manifests' ? await kustomizationIn(from.path) : undefined;
+  if (kustomization !== undefined) await reader.addKustomization(kustomization);
+  else if (type === 'chart') await reader.add(from.path, (file) => file !== '.git' && file !== '.DS_Store');
+  else await reader.add(from.path, (file, isFolder) => !file.startsWith('.') && (isFolder || MANIFEST.test(file)));
+  return reader.files;
+}
+
+/** The files with values, in their order. */
+export async function valuesFiles(entry: AddonEntry): Promise<Files> {
+  const read = async (path: string): Promise<Files> => {
+    const reader = new Reader(entry.name);
+    await reader.add(path, () => false);
+    if (reader.files.size === 0) throw invalidAddon(entry.name, `${path} is a folder, and no file with values`);
+    return reader.files;
+  };
+  return new Map((await Promise.all((entry.type === 'chart' ? entry.valuesFiles : []).map(read))).flatMap((files) => [...files]));
+}

@@ -1,0 +1,113 @@
+import type { RegistryLogin, SecretSource } from './secret-source.ts';
+
+export type Values = Readonly<Record<string, unknown>>;
+
+/** A chart in a repository or in an OCI registry. */
+export interface RemoteChart {
+  readonly at: 'remote';
+  /** Absent if `chart` is an address with `oci://`. */
+  readonly repository?: string;
+  readonly chart: string;
+  readonly version: string;
+  readonly login?: RegistryLogin;
+  readonly caFile?: string;
+  readonly isPlainHttp?: true;
+}
+
+/** A file or a folder on the workstation, by its absolute path. */
+export interface LocalSource {
+  readonly at: 'local';
+  readonly path: string;
+}
+
+export interface SecretValue {
+  readonly path: readonly string[];
+  readonly source: SecretSource;
+}
+
+/** Fields that kubewright leaves to other software. A path names keys only, and stands for every item of a list on its way. */
+export interface IgnoredFields {
+  readonly kind: string;
+  readonly name?: string | undefined;
+  readonly paths: readonly (readonly string[])[];
+}
+
+interface Entry {
+  readonly name: string;
+  /** For objects that name none. */
+  readonly namespace: string;
+  readonly needs: readonly string[];
+  /** It is installed before nodes must be Ready, and is never removed. */
+  readonly isNetwork: boolean;
+  /** kubewright installs it once. Other software owns it afterwards. */
+  readonly isBootstrapOnly: boolean;
+  /** Its namespace admits pods with access to their node. */
+  readonly isPrivileged: boolean;
+  readonly waits: boolean;
+  readonly timeoutSeconds: number;
+  /** Images that no pod template names. */
+  readonly images: readonly string[];
+  readonly ignored: readonly IgnoredFields[];
+  readonly isPreset: boolean;
+}
+
+export interface ChartEntry extends Entry {
+  readonly type: 'chart';
+  readonly from: LocalSource | RemoteChart;
+  /** Later ones override earlier ones: a preset's values, files, values, secret values. */
+  readonly presetValues: Values;
+  readonly valuesFiles: readonly string[];
+  readonly values: Values;
+  readonly secretValues: readonly SecretValue[];
+}
+
+export interface ManifestsEntry extends Entry {
+  readonly type: 'manifests';
+  readonly from: LocalSource | { readonly at: 'url'; readonly url: string } | { readonly at: 'preset'; readonly objects: readonly object[] };
+}
+
+/** A chart or a set of manifests of the cluster file. */
+export type AddonEntry = ChartEntry | ManifestsEntry;
+
+/** Keys below `spec.addons` that stand for entries with pinned versions. */
+export type PresetKey = 'loadBalancer' | 'gateway' | 'storage';
+
+interface Needing {
+  readonly name: string;
+  readonly needs: readonly string[];
+}
+
+/** Puts each entry after those that it needs, and otherwise keeps the order. Ignores unknown names and cycles. */
+export function inOrderOfNeeds<T extends Needing>(entries: readonly T[]): readonly T[] {
+  const seen = new Set<string>();
+  const visit = (entry: T): readonly T[] => {
+    if (seen.has(entry.name)) return [];
+    seen.add(entry.name);
+    return [...entries.filter(({ name }) => entry.needs.includes(name)).flatMap(visit), entry];
+  };
+  return entries.flatMap(visit);
+}
+
+/** The names of everything that these entries need, directly or through others. */
+export function neededBy(some: readonly Needing[], all: readonly Needing[]): ReadonlySet<string> {
+  const names = new Set(some.flatMap(({ needs }) => needs));
+  for (const name of names) for (const next of all.find((entry) => entry.name === name)?.needs ?? []) names.add(next);
+  return names;
+}
+
+/** The secrets that the workstation must have for an entry, each with its place in the entry. */
+export function secretsOfEntry(entry: AddonEntry): readonly { readonly place: readonly string[]; readonly source: SecretSource }[] {
+  if (entry.type !== 'chart') return [];
+  const login = entry.from.at === 'remote' ? entry.from.login : undefined;
+  return [
+    ...entry.secretValues.map(({ path, source }) => ({ place: ['secretValues', dottedPath(path)], source })),
+    ...(login === undefined ? [] : [{ place: ['credentials', 'password'], source: login.password }]),
+  ];
+}
+
+/** Splits `a.b\.c` into `a` and `b.c`, as Helm's `--set` does. */
+export function keysOfPath(dotted: string): readonly string[] {
+  return dotted.split(/(?<!\\)\./).map((key) => key.replaceAll('\\.', '.'));
+}
+
+export const dottedPath = (keys: readonly string[]): string => keys.map((key) => key.replaceAll('.', '\\.')).join('.');

@@ -1,0 +1,71 @@
+import { ADMIN_KUBECONFIG, kubectl, OWN_URL } from './kubectl.ts';
+import { command, quote } from './quote.ts';
+import { limit } from './time-limit.ts';
+
+/** Not in the PATH, where users may have their own. */
+export const HELM = '/usr/local/lib/kubewright/helm';
+
+/** Labels of Helm's records. Helm copies labels to later revisions, so a revision is kubewright's only if the first has its number. */
+export const REVISION_LABEL = 'kubewright.dev/revision';
+/** A digest of the secret values. It is on Helm's Secret, because those who can read that can read the values too. */
+export const SECRETS_LABEL = 'kubewright.dev/secret-values';
+
+/** The field manager of an add-on's manifests, and of the CRDs that Helm leaves alone. */
+export const managerOf = (addon: string): string => `kubewright-${addon}`;
+
+const COLUMNS = [
+  '{.apiVersion}',
+  '{.kind}',
+  '{.metadata.namespace}',
+  '{.metadata.name}',
+  '{.metadata.uid}',
+  '{.metadata.resourceVersion}',
+  String.raw`{.metadata.annotations.meta\.helm\.sh/release-name}`,
+  String.raw`{.metadata.annotations.helm\.sh/resource-policy}`,
+  '{.status.readyReplicas}{.status.numberReady}',
+  '{.spec.replicas}{.status.desiredNumberScheduled}',
+  String.raw`{range .metadata.managedFields[?(@.operation=="Apply")]}{.manager}={.fieldsV1}{"\t"}{end}`,
+];
+
+/** Words of kubectl that print one line for each object of standard input that exists. No contents of Secrets are among it. */
+export const LISTING = ['get', '-f', '-', '--ignore-not-found', '--show-managed-fields', '-o', `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`];
+
+/** Shell function `helm` for a step. It asks the node's own API server, and leaves no files. */
+export const HELM_SHELL = `helm() {
+  ${OWN_URL}
+  [ -z "$own" ] || set -- --kube-apiserver "$own" --kube-tls-server-name kubernetes "$@"
+  HOME="$KW_IN/home" HELM_PLUGINS="$KW_IN/plugins" ${HELM} --kubeconfig ${ADMIN_KUBECONFIG} "$@"
+}`;
+
+/** Helm and kubectl print these while a webhook has no endpoints yet, or while a new kind is not served yet. */
+const LATE = 'failed calling webhook|no matches for kind|could not find the requested resource';
+
+/**
+ * Shell function `patiently COMMAND...`. It repeats the command while something that it needs is late. After a failure, it shows why pods of the namespace do
+ * not work, and then the error.
+ */
+export function patientShell(namespace: string, seconds: number): string {
+  const inNamespace = (...words: readonly string[]): string => kubectl('-n', namespace, 'get', ...words);
+  return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?; [ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
+patiently() {
+  kw_pause=2 kw_until ${seconds} 'webhooks and new kinds' settled "$@" && [ "$status" = 0 ] && return 0
+  { ${inNamespace('events', '--field-selector=type=Warning', '--sort-by=.lastTimestamp', '-o', 'custom-columns=:.involvedObject.name,:.message', '--no-headers')} 2> /dev/null || :; } | tail -n 7
+  tail -n 7 "$KW_IN/error"; return 1
+}`;
+}
+
+/**
+ * Shell function `list_applied`. It lists the objects that the step has applied in `$KW_IN/listing`, once. The actions have put them into `$KW_IN/applied.*`. Helm's
+ * manifests leave out the namespace of the release, and kubectl's flag for it would reject objects of other namespaces.
+ */
+export function listAppliedShell(namespace: string): string {
+  const config = { shell: '"$KW_IN/kubeconfig"' };
+  return `list_applied() {
+  [ ! -e "$KW_IN/listing" ] || return 0
+  (umask 077; cp ${ADMIN_KUBECONFIG} ${config.shell})
+  ${command('command', 'kubectl', '--kubeconfig', config, 'config', 'set-context', '--current', `--namespace=${namespace}`)} > /dev/null
+  for applied in "$KW_IN"/applied.*; do
+    ! grep -qs '^[^#-]' "$applied" || ${kubectl('--kubeconfig', config, { shell: `--request-timeout=${limit(60)}s` }, ...LISTING)} < "$applied"
+  done > "$KW_IN/listing"
+}`;
+}

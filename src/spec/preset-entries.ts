@@ -1,0 +1,115 @@
+import type { PresetChart } from '../catalogue/presets.ts';
+import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER } from '../catalogue/presets.ts';
+import type { ManifestsEntry, PresetKey, Values } from '../model/addon-entry.ts';
+import type { ClusterWide } from '../model/cluster.ts';
+import type { ClusterFile } from './schema.ts';
+
+type Spec = ClusterFile['spec'];
+
+interface Preset {
+  readonly needs?: readonly string[];
+  readonly isNetwork?: true;
+  readonly isPrivileged?: true;
+  readonly images?: readonly string[];
+  readonly namespace: string;
+}
+
+export type ChartPreset = Preset & PresetChart & { readonly values: Values };
+export type ManifestsPreset = Preset & Pick<ManifestsEntry, 'from'>;
+
+/** The names of the entries that each preset stands for. */
+const NAMES: Readonly<Record<PresetKey | 'cilium' | 'calico', { readonly chart: string; readonly manifests?: string }>> = {
+  cilium: { chart: 'cilium' },
+  calico: { chart: 'calico' },
+  loadBalancer: { chart: 'metallb', manifests: 'metallb-addresses' },
+  gateway: { chart: 'traefik', manifests: 'gateway-api' },
+  storage: { chart: 'local-path' },
+};
+
+/** The names of the entries of these presets. */
+export function presetNames(isOn: (key: keyof typeof NAMES) => boolean): Readonly<Record<'charts' | 'manifests', readonly string[]>> {
+  const all = (Object.keys(NAMES) as (keyof typeof NAMES)[]).filter(isOn).map((key) => NAMES[key]);
+  return { charts: all.map(({ chart }) => chart), manifests: all.flatMap(({ manifests }) => manifests ?? []) };
+}
+
+/** Agents reach the API through the proxy of their node, so they need neither kube-proxy nor a certain control plane. */
+function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
+  const values = {
+    ipam: { mode: 'kubernetes' },
+    ipv6: { enabled: network.ipv6 !== undefined },
+    hubble: { peerService: { clusterDomain: network.dnsDomain } },
+    kubeProxyReplacement: kubeProxyMode === 'none',
+    k8sServiceHost: endpoint.host,
+    k8sServicePort: endpoint.port,
+    // Its replicas exclude each other from a node.
+    operator: { replicas: Math.min(2, nodes.length), rollOutPods: true },
+    // Without these, changed values have no effect until somebody restarts the pods.
+    rollOutCiliumPods: true,
+    envoy: { rollOutPods: true },
+  };
+  return { ...presetCharts.cilium, isNetwork: true, values };
+}
+
+/** The images that the operator starts with these values. */
+const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map((name) => `quay.io/calico/${name}:${presetCharts.calico.version}`);
+
+/** Without kube-proxy, Calico's eBPF data plane implements services. */
+function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
+  const dataplane = kubeProxyMode === 'none' ? 'BPF' : kubeProxyMode === 'nftables' ? 'Nftables' : 'Iptables';
+  const values = {
+    installation: {
+      cni: { type: 'Calico' },
+      calicoNetwork: {
+        bgp: 'Disabled',
+        linuxDataplane: dataplane,
+        nodeAddressAutodetectionV4: { kubernetes: 'NodeInternalIP' },
+        ...(network.ipv6 !== undefined && { nodeAddressAutodetectionV6: { kubernetes: 'NodeInternalIP' } }),
+        ipPools: [network.podCIDR, ...(network.ipv6 === undefined ? [] : [network.ipv6.podCIDR])].map((cidr) => ({ cidr, encapsulation: 'VXLAN', natOutgoing: 'Enabled' })),
+      },
+    },
+    ...(kubeProxyMode === 'none' && { kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) } }),
+    apiServer: { enabled: false },
+    goldmane: { enabled: false },
+    whisker: { enabled: false },
+  };
+  return { ...presetCharts.calico, isNetwork: true, images: CALICO_IMAGES, values };
+}
+
+function traefik({ addons: { gateway, loadBalancer } }: Spec): ChartPreset {
+  const values = {
+    providers: { kubernetesGateway: { enabled: true } },
+    gateway: { listeners: { web: { namespacePolicy: { from: 'All' } } } },
+    ...(gateway?.address !== undefined && { service: { annotations: { 'metallb.io/loadBalancerIPs': gateway.address } } }),
+  };
+  return { ...presetCharts.traefik, needs: ['gateway-api', ...(loadBalancer === undefined ? [] : ['metallb-addresses'])], values };
+}
+
+function localPath(path: string): ChartPreset {
+  const values = { storageClass: { defaultClass: true }, nodePathMap: [{ node: 'DEFAULT_PATH_FOR_NON_LISTED_NODES', paths: [path] }], helperImage: STORAGE_HELPER };
+  return { ...presetCharts['local-path'], isPrivileged: true, images: [`${STORAGE_HELPER.repository}:${STORAGE_HELPER.tag}`], values };
+}
+
+/** The charts of the presets that the file switches on, by name. */
+export function chartPresets(spec: Spec, wide: ClusterWide): Readonly<Record<string, ChartPreset>> {
+  const { loadBalancer, gateway, storage } = spec.addons;
+  return {
+    ...(spec.network.plugin === 'cilium' && { cilium: cilium(spec, wide) }),
+    ...(spec.network.plugin === 'calico' && { calico: calico(wide) }),
+    // Layer 2 needs no FRR.
+    ...(loadBalancer !== undefined && { metallb: { ...presetCharts.metallb, isPrivileged: true, values: { frrk8s: { enabled: false } } } }),
+    ...(gateway !== undefined && { traefik: traefik(spec) }),
+    ...(storage !== undefined && { 'local-path': localPath(storage.path) }),
+  };
+}
+
+export function manifestsPresets({ addons: { loadBalancer, gateway } }: Spec): Readonly<Record<string, ManifestsPreset>> {
+  const pool = (addresses: readonly string[]): readonly object[] => [
+    { apiVersion: 'metallb.io/v1beta1', kind: 'IPAddressPool', metadata: { name: 'default' }, spec: { addresses } },
+    { apiVersion: 'metallb.io/v1beta1', kind: 'L2Advertisement', metadata: { name: 'default' }, spec: { ipAddressPools: ['default'] } },
+  ];
+  const { namespace } = presetCharts.metallb;
+  return {
+    ...(loadBalancer !== undefined && { 'metallb-addresses': { namespace, needs: ['metallb'], from: { at: 'preset', objects: pool(loadBalancer.addresses) } } }),
+    ...(gateway !== undefined && { 'gateway-api': { namespace: 'default', from: { at: 'url', url: GATEWAY_API_URL } } }),
+  };
+}

@@ -1,0 +1,97 @@
+import type { AddonEntry, ChartEntry, ManifestsEntry } from '../model/addon-entry.ts';
+import { inOrderOfNeeds, keysOfPath } from '../model/addon-entry.ts';
+import type { ClusterWide } from '../model/cluster.ts';
+import { compareStrings } from '../util/canonical-json.ts';
+import type { WrittenChart, WrittenManifests } from './addons-schema.ts';
+import { chartSchema, manifestsSchema } from './addons-schema.ts';
+import type { ChartPreset, ManifestsPreset } from './preset-entries.ts';
+import { chartPresets, manifestsPresets } from './preset-entries.ts';
+import { sourceOf } from './resolve-registries.ts';
+import type { ClusterFile } from './schema.ts';
+
+type Spec = ClusterFile['spec'];
+type Absolute = (path: string) => string;
+
+/** The charts and manifests of a valid file with its presets, each after those that it needs. */
+export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute): readonly AddonEntry[] {
+  const [charts, manifests] = [chartPresets(spec, wide), manifestsPresets(spec)];
+  const { addons } = spec;
+  const entries = [
+    ...Object.keys({ ...charts, ...addons.charts }).map((name) => chartOf(name, own(addons.charts, name) ?? chartSchema.parse({}), own(charts, name), { spec, absolute })),
+    ...Object.keys({ ...manifests, ...addons.manifests }).map((name) =>
+      manifestsOf(name, own(addons.manifests, name) ?? manifestsSchema.parse({}), own(manifests, name), absolute),
+    ),
+  ];
+  // The user's applications may need an address, a Gateway or a volume, without naming the presets.
+  return inOrderOfNeeds(entries.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)));
+}
+
+const own = <T>(map: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(map, name) ? map[name] : undefined);
+
+function commonOf(name: string, written: WrittenChart | WrittenManifests, preset: ChartPreset | ManifestsPreset | undefined): Omit<ManifestsEntry, 'type' | 'from'> {
+  const isNetwork = written.networkPlugin || preset?.isNetwork === true;
+  return {
+    name,
+    namespace: written.namespace ?? preset?.namespace ?? 'default',
+    needs: [...new Set([...(preset?.needs ?? []), ...written.needs])],
+    isNetwork,
+    isBootstrapOnly: written.bootstrapOnly,
+    isPrivileged: isNetwork || written.privileged || preset?.isPrivileged === true,
+    waits: written.wait,
+    timeoutSeconds: written.timeoutSeconds,
+    images: [...(preset?.images ?? []), ...written.images],
+    ignored: written.ignore.map(({ fields, ...objects }) => ({ ...objects, paths: fields.map(keysOfPath) })),
+    isPreset: preset !== undefined,
+  };
+}
+
+interface Surroundings {
+  readonly spec: Spec;
+  readonly absolute: Absolute;
+}
+
+function chartOf(name: string, written: WrittenChart, preset: ChartPreset | undefined, surroundings: Surroundings): ChartEntry {
+  const { absolute } = surroundings;
+  return {
+    ...commonOf(name, written, preset),
+    type: 'chart',
+    from: chartSource(written, preset, surroundings),
+    presetValues: preset?.values ?? {},
+    valuesFiles: written.valuesFiles.map(absolute),
+    values: written.values,
+    secretValues: Object.entries(written.secretValues)
+      .sort(([a], [b]) => compareStrings(a, b))
+      .map(([path, secret]) => ({ path: keysOfPath(path), source: sourceOf(secret, absolute) })),
+  };
+}
+
+/** An entry that names its own chart does not get the repository of its preset. */
+function addressOf(
+  { chart, repository, version }: WrittenChart,
+  preset: ChartPreset | undefined,
+): { readonly chart: string; readonly repository: string | undefined; readonly version: string } {
+  return { chart: chart ?? preset?.chart ?? '', repository: repository ?? (chart === undefined ? preset?.repository : undefined), version: version ?? preset?.version ?? '' };
+}
+
+function chartSource(written: WrittenChart, preset: ChartPreset | undefined, { spec, absolute }: Surroundings): ChartEntry['from'] {
+  const { chart, repository, version } = addressOf(written, preset);
+  const registry = /^oci:\/\/([^/]+)/.exec(chart)?.[1];
+  if (repository === undefined && registry === undefined) return { at: 'local', path: absolute(chart) };
+  const credentials = written.credentials ?? own(spec.registries, registry ?? '')?.credentials;
+  return {
+    at: 'remote',
+    ...(repository !== undefined && { repository: repository.replace(/\/+$/, '') }),
+    chart,
+    version,
+    ...(credentials !== undefined && { login: { username: credentials.username, password: sourceOf(credentials.password, absolute) } }),
+    ...(written.caFile !== undefined && { caFile: absolute(written.caFile) }),
+    ...(written.plainHttp && { isPlainHttp: true }),
+  };
+}
+
+function manifestsOf(name: string, written: WrittenManifests, preset: ManifestsPreset | undefined, absolute: Absolute): ManifestsEntry {
+  const { path, url } = written;
+  const from = path === undefined ? (url === undefined ? preset?.from : ({ at: 'url', url } as const)) : ({ at: 'local', path: absolute(path) } as const);
+  if (from === undefined) throw new Error(`the manifests ${name} are nowhere, and the file was taken for valid`);
+  return { ...commonOf(name, written, preset), type: 'manifests', from };
+}

@@ -1,0 +1,190 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { compileActions } from '../../src/actions/compile.ts';
+import { inputName } from '../../src/actions/kind.ts';
+import type { AddonPlan, AddonRequest } from '../../src/app/addons/plan-addons.ts';
+import { planAddons } from '../../src/app/addons/plan-addons.ts';
+import { Workshop } from '../../src/app/addons/workshop.ts';
+import { readClusterFile } from '../../src/app/files/cluster-file.ts';
+import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
+import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
+import type { AddonRecords } from '../../src/facts/addons/addon-records.ts';
+import { addonRecordsSection, parseAddonRecords } from '../../src/facts/addons/addon-records.ts';
+import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
+import { sectionsOf } from '../../src/facts/observe/sections.ts';
+import { sectionScript } from '../../src/facts/section-script.ts';
+import type { Cluster } from '../../src/model/cluster.ts';
+import { addonActions } from '../../src/planners/entries/addon-actions.ts';
+import { runProgram } from '../../src/process/run-program.ts';
+import { HELM } from '../../src/shell/addon-shell.ts';
+import { API_ACCESS } from '../../src/shell/api-requests.ts';
+import { pollUntil } from '../../src/util/poll.ts';
+import { LocalPrograms } from './local-programs.ts';
+
+const NEVER = new AbortController().signal;
+const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
+const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
+
+export interface StepResult {
+  readonly exitCode: number | null;
+  readonly output: string;
+}
+
+/** Plans and applies add-ons with the real API server, Helm and kubectl. No controller and no kubelet runs, so no pod ever starts. */
+export class AddonBench {
+  readonly #local = new LocalPrograms();
+  #programs = { helm: '', kubectl: '' };
+  /** Scripts that plans have sent to the control plane, and programs that they have asked for. */
+  readonly used = { roundTrips: 0, programs: 0 };
+
+  async start(): Promise<void> {
+    const local = this.#local;
+    const [, made] = await Promise.all([local.prepare(), ensureArtifacts(release(defaultVersion), ['helm', 'kubectl'], { signal: NEVER })]);
+    this.#programs = { helm: made.get('helm')!.path, kubectl: made.get('kubectl')!.path };
+    mkdirSync(this.at('programs'));
+    for (const [name, path] of Object.entries(this.#programs)) symlinkSync(path, this.at('programs', name));
+    const ca = local.root.at(CLUSTER_CA);
+    openssl('req', '-x509', ...NEW_KEY, '-days', '9', '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', ca);
+    for (const [name, subject] of Object.entries({ apiserver: '/CN=api', admin: '/O=system:masters/CN=admin' })) {
+      const extensions = ['-addext', 'subjectAltName=IP:127.0.0.1,DNS:kubernetes', '-addext', 'basicConstraints=CA:FALSE'];
+      openssl(
+        'req',
+        '-x509',
+        ...NEW_KEY,
+        '-subj',
+        subject,
+        '-CA',
+        ca,
+        '-CAkey',
+        local.at('ca.key'),
+        ...extensions,
+        '-keyout',
+        local.at(`${name}.key`),
+        '-out',
+        local.at(`${name}.crt`),
+      );
+    }
+    openssl('genrsa', '-out', local.at('sa.key'), '2048');
+    this.#writeKubeconfigs(ca);
+    await local.serve({
+      'tls-cert-file': local.at('apiserver.crt'),
+      'tls-private-key-file': local.at('apiserver.key'),
+      'client-ca-file': ca,
+      'allow-privileged': 'true',
+      'service-account-issuer': 'https://kubernetes',
+      'service-account-key-file': local.at('sa.key'),
+      'service-account-signing-key-file': local.at('sa.key'),
+    });
+  }
+
+  /** In the form that kubeadm writes, because scripts read them line by line. */
+  #writeKubeconfigs(ca: string): void {
+    const local = this.#local;
+    const data = (path: string): string => readFileSync(path).toString('base64');
+    const text = [
+      'apiVersion: v1\nkind: Config\ncurrent-context: x\ncontexts:\n- name: x\n  context: { cluster: x, user: x }',
+      `clusters:\n- name: x\n  cluster:\n    certificate-authority-data: ${data(ca)}\n    server: https://127.0.0.1:${local.ports.api}`,
+      `users:\n- name: x\n  user:\n    client-certificate-data: ${data(local.at('admin.crt'))}\n    client-key-data: ${data(local.at('admin.key'))}\n`,
+    ].join('\n');
+    for (const name of ['admin.conf', 'controller-manager.conf']) writeFileSync(local.root.at(dirname(ADMIN_CONF), name), text, { mode: 0o600 });
+  }
+
+  remove(): Promise<void> {
+    return this.#local.remove();
+  }
+
+  /** A path in the folder of the cluster file. */
+  at(...parts: readonly string[]): string {
+    return this.#local.root.at(...parts);
+  }
+
+  /** Objects become YAML documents. */
+  write(files: Readonly<Record<string, string | Uint8Array | readonly object[]>>): void {
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(this.at(path)), { recursive: true });
+      writeFileSync(this.at(path), typeof content === 'string' || content instanceof Uint8Array ? content : content.map((object) => JSON.stringify(object)).join('\n---\n'));
+    }
+  }
+
+  kubectl(...words: readonly string[]): string {
+    return this.#local.kubectl(`--cache-dir=${this.at('kubectl-cache')}`, ...words);
+  }
+
+  async helm(...words: readonly string[]): Promise<string> {
+    return (await runProgram(this.#programs.helm, ['--kubeconfig', this.at(ADMIN_CONF), ...words], { cwd: this.at(), env: { HOME: this.at() } })).stdout;
+  }
+
+  #moved(script: string): string {
+    return script
+      .replaceAll(/(?<![\w/.-])(\/etc\/kubernetes|\/run\/kubewright)\b/g, `${this.at()}$1`)
+      .replaceAll(HELM, this.at('programs', 'helm'))
+      .replaceAll('PATH=/usr/local/sbin:/usr/local/bin:', `PATH=${this.at('programs')}:`);
+  }
+
+  /** Runs a script that changes nothing, as a control plane would. */
+  readonly read = async (script: string): Promise<string> => {
+    this.used.roundTrips += 1;
+    return (await runProgram('sh', [], { stdin: `{\n${this.#moved(script)}\n}` })).stdout;
+  };
+
+  async records(): Promise<AddonRecords> {
+    return parseAddonRecords(sectionsOf(await this.read(sectionScript([addonRecordsSection], API_ACCESS)))).addonRecords ?? {};
+  }
+
+  /** `spec` is added to that of a small cluster. */
+  async cluster(spec: object): Promise<Cluster> {
+    const nodes = [{ name: 'cp-1', address: '192.0.2.11', role: 'control-plane' }];
+    const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: defaultVersion }, nodes, ...spec } };
+    return (await readClusterFile(this.at('cluster.yaml'), NEVER, { text: JSON.stringify(file), secrets: true })).cluster;
+  }
+
+  workshop(options?: { readonly isOffline: boolean }): Workshop {
+    const programOf = async (name: 'helm' | 'kubectl'): Promise<string> => {
+      this.used.programs += 1;
+      return this.#programs[name];
+    };
+    return new Workshop(programOf, NEVER, options);
+  }
+
+  /** Plans only these entries. Those of other tests stay as they are, unless `leaving` names them. */
+  async plan(spec: object, { leaving = [], ...changes }: Partial<AddonRequest> & { readonly leaving?: readonly string[] } = {}): Promise<AddonPlan> {
+    const { addonEntries: entries = [] } = await this.cluster(spec);
+    const names = new Set([...leaving, ...entries.map(({ name }) => name)]);
+    const records = Object.fromEntries(Object.entries(await this.records()).filter(([name]) => names.has(name)));
+    Object.assign(this.used, { roundTrips: 0, programs: 0 });
+    await using workshop = this.workshop();
+    const usual = { kubernetes: defaultVersion, upgradesTo: [], builtIn: [], architectures: ['amd64'], encryptsSecrets: true, ownImages: [], registries: [], locked: [] } as const;
+    return await planAddons({ ...usual, entries, records, host: this, workshop, onProgress: () => undefined, ...changes });
+  }
+
+  /** Runs the steps of a plan until one fails. `killWhen` is asked all the time, and ends the script with all its programs, as a power cut would. */
+  async run({ work, given }: AddonPlan, killWhen?: (output: string) => boolean | Promise<boolean>): Promise<StepResult> {
+    let output = '';
+    for (const each of work) {
+      const { script, inputs } = compileActions(addonActions(each));
+      const folder = mkdtempSync(this.at('in-'));
+      for (const input of inputs) writeFileSync(join(folder, inputName(input)), 'slot' in input ? given.get(input.slot)! : '');
+      writeFileSync(join(folder, 'script'), `exec 2>&1\n${this.#moved(script)}`);
+      const child = spawn('sh', [join(folder, 'script')], { env: { KW_IN: folder, KW_NONCE: 'n', HOME: this.at() }, stdio: ['ignore', 'pipe', 'ignore'], detached: true });
+      child.stdout.setEncoding('utf8').on('data', (text: string) => void (output += text));
+      const closed = once(child, 'close') as Promise<[number | null]>;
+      if (killWhen !== undefined) {
+        await pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, { what: 'the moment for the kill', deadlineMs: 200_000, everyMs: 20 });
+        if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
+      }
+      const [exitCode] = await closed;
+      if (exitCode !== 0) return { exitCode, output };
+    }
+    return { exitCode: 0, output };
+  }
+
+  /** Throws unless every step succeeds. */
+  async apply(...request: Parameters<AddonBench['plan']>): Promise<AddonPlan> {
+    const plan = await this.plan(...request);
+    const { exitCode, output } = await this.run(plan);
+    if (exitCode !== 0) throw new Error(`a step ended with ${exitCode}:\n${output}`);
+    return plan;
+  }
+}

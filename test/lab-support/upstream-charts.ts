@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+/**
+ * Upstream's charts are not in this repository. This variable names a folder that has each of them under its name. With the value `internet`, tests take them
+ * from their publishers.
+ */
+const VARIABLE = 'KUBEWRIGHT_TEST_CHARTS';
+const place = process.env[VARIABLE] ?? '';
+
+const hasInternet = place === 'internet';
+
+/** Tells why a test cannot run. Returns whether it can. */
+export function canRun(test: string, needs: 'charts' | 'internet'): boolean {
+  const can = needs === 'internet' ? hasInternet : place !== '';
+  if (!can) console.warn(`${test} cannot run: set ${VARIABLE} to ${needs === 'internet' ? '' : 'a folder with the charts, or to '}internet`);
+  return can;
+}
+
+function local(name: string): string {
+  if (!existsSync(join(place, name))) throw new Error(`${VARIABLE} names ${place}, which lacks ${name}`);
+  return join(place, name);
+}
+
+/** The keys of an entry that name a chart. A preset knows its own publisher. */
+export function upstreamChart(name: string, published: { readonly repository?: string; readonly version?: string } = {}): object {
+  if (!hasInternet) return { chart: local(name) };
+  return published.repository === undefined ? {} : { chart: name, ...published };
+}
+
+/** The same for the manifests of a preset. */
+export const upstreamManifests = (name: string): object => (hasInternet ? {} : { path: local(name) });
+
+export const FLANNEL_CHART = { repository: 'https://flannel-io.github.io/flannel', version: 'v0.28.4' };
