@@ -28,6 +28,9 @@ import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.t
 import { kubeProxyDueKind, kubeProxySwitchedKind } from './kinds/kube-proxy-due.ts';
 import { kubeProxyReplacedKind, kubeProxyRulesKind } from './kinds/kube-proxy-rules.ts';
 import { departedNodesKind } from './kinds/departed-nodes.ts';
+import { componentRunningKind } from './kinds/component-running.ts';
+import { settingsBackKind, settingsKeptKind } from './kinds/kept-settings.ts';
+import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
 import { dnsAddressKind } from './kinds/dns-address.ts';
 import { dnsSettingsKind } from './kinds/dns-settings.ts';
 import { connectionsForgottenKind } from './kinds/connections-forgotten.ts';
@@ -122,6 +125,11 @@ export const registry = {
   'daemon-pods-ready': daemonPodsReadyKind,
   'data-folder': dataFolderKind,
   'departed-nodes': departedNodesKind,
+  'component-running': componentRunningKind,
+  'pods-kept': podsKeptKind,
+  'pods-noted': podsNotedKind,
+  'settings-back': settingsBackKind,
+  'settings-kept': settingsKeptKind,
   'dns-address': dnsAddressKind,
   'dns-settings': dnsSettingsKind,
   'endpoint-absent': endpointAbsentKind,

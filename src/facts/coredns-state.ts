@@ -1,4 +1,4 @@
-import { parseQuantity } from '../model/dns.ts';
+import { amountOf } from '../model/quantity.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
 
@@ -26,11 +26,13 @@ interface DeploymentJson {
 export function coreDnsStateOf({ workloads, configMaps, objects }: ClusterFacts): CoreDnsState | undefined {
   const workload = workloads[KUBEADM_ADDONS.coredns.workload];
   if (workload === undefined) return undefined;
-  const containers = (objects?.[COREDNS_OBJECT] as DeploymentJson | null | undefined)?.spec?.template?.spec?.containers;
+  const deployment: DeploymentJson = objects?.[COREDNS_OBJECT] ?? {};
+  const containers = deployment.spec?.template?.spec?.containers;
+  const own = Object.values(containers ?? []).find((container) => container?.name === 'coredns');
   return {
     corefile: configMaps[KUBEADM_ADDONS.coredns.configMap]?.['Corefile'],
     replicas: workload.desired,
-    resources: Array.isArray(containers) ? containers.find((container) => container?.name === 'coredns')?.resources : undefined,
+    resources: own?.resources,
     fields: (workload.annotations[DNS_FIELDS_ANNOTATION] ?? '').split(',').filter((field) => field !== ''),
   };
 }
@@ -42,6 +44,7 @@ export function differsIn(field: 'replicas' | 'resources', { replicas, resources
 }
 
 function isSame(found: Resources, wanted: Resources): boolean {
-  const amount = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseQuantity(String(text)));
-  return (['requests', 'limits'] as const).every((group) => (['cpu', 'memory'] as const).every((name) => amount(found[group]?.[name]) === amount(wanted[group]?.[name])));
+  return (['requests', 'limits'] as const).every((group) =>
+    (['cpu', 'memory'] as const).every((name) => amountOf(name, found[group]?.[name]) === amountOf(name, wanted[group]?.[name])),
+  );
 }

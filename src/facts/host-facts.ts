@@ -6,6 +6,7 @@ import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
 import type { PreflightFacts, LookedAt } from './preflight/preflight-facts.ts';
 import type { MachineState } from './machine/machine-state.ts';
 import type { RuntimeFile } from './machine/runtime-config.ts';
+import type { ManifestCopy } from './manifest-copies.ts';
 
 /** The state of a file. `later`: a step will write it, so its content is known only after that step. Its mode may be known before. */
 export type FileFact =
@@ -82,6 +83,8 @@ export interface HostFacts extends MachineFacts {
   readonly podHosts: Readonly<Record<string, string>>;
   /** Whether `/var/lib/etcd/member` exists. */
   readonly hasEtcdData: boolean;
+  /** Absent if there are none. */
+  readonly manifestCopies?: readonly ManifestCopy[];
   readonly runs: readonly RunFact[];
   readonly lock: LockFact | undefined;
   /** Only if it was requested. */

@@ -34,12 +34,3 @@ export interface DnsSettings extends CorefileSettings {
   readonly replicas?: ClusterScoped<number>;
   readonly resources?: DnsResources;
 }
-
-const UNITS: Readonly<Record<string, number>> = { m: 1e-3, '': 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40 };
-
-/** Thousandths. */
-export function parseQuantity(text: string): number | undefined {
-  const [, number, unit = '?'] = /^([\d.]+)([A-Za-z]*)$/.exec(text) ?? [];
-  const factor = UNITS[unit];
-  return factor === undefined ? undefined : Math.round(Number(number) * factor * 1000);
-}

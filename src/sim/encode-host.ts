@@ -7,6 +7,7 @@ import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-f
 import { encodeRunName } from '../shell/run-name.ts';
 import { certificatePem } from './certificate-der.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR } from '../facts/machine/runtime-config.ts';
+import { CONTROL_PLANE_COMPONENTS, MANIFESTS_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
@@ -56,6 +57,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
       .map(([id, unit]) => lines([`MainPID=${unit.mainPid}`, `Id=${id}`, `LoadState=${unit.load}`, `ActiveState=${unit.active}`, `UnitFileState=${unit.enabled}`]))
       .join('\n'),
     inputs: lines(Object.entries(facts.units).flatMap(([id, { startedWith }]) => (startedWith === undefined ? [] : [`${id}|${base64(startedWith)}`]))),
+    othermanifests: lines(files.flatMap(([path, file]) => otherManifest(path, file))),
     sysctls: pairs(facts.sysctls),
     packages: lines(Object.entries(facts.packages).flatMap(([name, version]) => (version === undefined ? [] : [`${name}|installed|${version}`]))),
     images:
@@ -134,4 +136,9 @@ function run({ runId, stepId, token, state, exitCode }: RunFact): string {
 function lock({ token, runId, owner, since, expires, isHeld }: LockFact): string {
   const until = isHeld ? CLOCK_SECONDS + 1 : 0;
   return lines([JSON.stringify({ token, runId, until, holder: { runId, token, owner, since, expires } }), String(CLOCK_SECONDS)]);
+}
+
+function otherManifest(path: string, file: FileFact): readonly string[] {
+  const isOther = path.startsWith(`${MANIFESTS_DIR}/`) && !CONTROL_PLANE_COMPONENTS.some((component) => path === manifestPath(component));
+  return isOther && file.type === 'file' ? [`file|${base64(path)}|${file.sizeBytes}|${base64(file.text ?? '')}`] : [];
 }

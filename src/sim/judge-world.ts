@@ -21,6 +21,7 @@ import { identityRules, verifyProbes } from '../rules/verify/verify-rules.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
+import { KEPT_SETTINGS } from '../facts/kept-settings.ts';
 
 /** Files that contain other nodes by design: the proxy's upstreams, and the members that etcd joins. */
 const OF_ALL_MEMBERS: ReadonlySet<string> = new Set(['/etc/kubewright/api-proxy.cfg', manifestPath('etcd')]);
@@ -90,7 +91,7 @@ function judgeRules(expected: ExpectedCluster, snapshot: Snapshot, { wide }: Clu
  */
 function judgeBytes({ machines, cluster }: SimWorld, { nodes }: ExpectedCluster): readonly string[] {
   const shared = Object.entries(cluster?.configMaps ?? {})
-    .filter(([name]) => ![KUBELET_ADDRESSES, DEPARTED_NODES].some((list) => name === `${list.namespace}/${list.name}`))
+    .filter(([name]) => ![KUBELET_ADDRESSES, DEPARTED_NODES, KEPT_SETTINGS].some((list) => name === `${list.namespace}/${list.name}`))
     .map(([name, data]) => [name, Object.values(data).join('\n')] as const);
   const carries = (text: string, { name, address }: ExpectedNode): boolean => holdsWord(text, name) || holdsWord(text, address);
   return [

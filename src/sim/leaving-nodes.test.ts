@@ -227,12 +227,12 @@ describe('the plan', () => {
     expect(await saidFor(running(), without('w-1'))).not.toContain('kubeconfigs');
   });
 
-  it('names what a renamed node loses', async () => {
+  it('names the labels and taints that a renamed node gets back', async () => {
     const world = running();
     const taints = ['gpu', 'node.kubernetes.io/unschedulable'].map((key) => ({ key, value: '', effect: 'NoSchedule' }));
     edit(world, 'w-1', { labels: { 'kubernetes.io/hostname': 'w-1', disk: 'fast', rack: 'a' }, taints });
     world.machines.set(toHostId('db-1'), world.machine('w-1'));
-    const said = await saidFor(world, changed('w-1', { name: 'db-1', labels: { rack: 'a' } }));
-    expect(said).toContain('w-1 loses what the cluster file does not have: label disk, taint gpu:NoSchedule\n');
+    const { plan } = await planOn(world, changed('w-1', { name: 'db-1', labels: { rack: 'a' } }));
+    expect(plan.steps.map(({ why }) => why)).toContain('still to do: give db-1 back: label disk=fast, taint gpu:NoSchedule');
   });
 });

@@ -239,6 +239,12 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     kubeProxy('conntrack: { tcpCloseWaitTimeout: ¦60 }'),
     kubelet('crashLoopBackOff: { maxContainerRestartPeriod: ¦1 }'),
   ],
+  'field-surprising': [
+    kubelet('¦evictionHard: { memory.available: 200Mi }'),
+    kubelet('¦readOnlyPort: 10255'),
+    kubelet('¦enforceNodeAllocatable: [pods, system-reserved]'),
+    nodeKubelet('¦reservedSystemCPUs: "0", systemReserved: { cpu: "1" }'),
+  ],
   'field-node-scoped': [
     kubelet('¦resolvConf: /run/systemd/resolve/resolv.conf'),
     kubelet('¦providerID: x'),

@@ -287,6 +287,11 @@ export const problemCodes = {
 
   'field-unknown': error('the configuration does not have this field', 'the program would ignore it, or not start', 'remove it'),
   'field-type': error('a field of a configuration has the wrong type', 'the program would not start', 'write a value of that type'),
+  'field-surprising': warning(
+    'a setting of the kubelet does more than its name says',
+    'Kubernetes documents this effect, and many people do not expect it',
+    'check that you want the effect',
+  ),
   'field-node-scoped': error(
     'a setting of one node is in the configuration of all',
     'kubeadm stores one KubeletConfiguration and one KubeProxyConfiguration for the whole cluster: every node would get this value',

@@ -24,7 +24,12 @@ const BUMP = 1_000_000_000;
 const CONFIGURATION = 'clusterName: demo\nkubernetesVersion: v1.36.3\n';
 const pod = (name: string, more: object = {}) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { ...more, containers: [{ name: 'a', image: 'x' }] } });
 const OBJECTS: readonly object[] = [
-  { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w-1' } },
+  {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'w-1', labels: { disk: 'ssd', 'kubernetes.io/os': 'linux' } },
+    spec: { taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] },
+  },
   { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } },
   { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'kubeadm-config', namespace: 'kube-system' }, data: { ClusterConfiguration: CONFIGURATION } },
   pod('bound', { nodeName: 'w-1' }),
@@ -165,6 +170,7 @@ it('a snapshot of a real API server is restored without the machines of before, 
   const found = await readBackupObjects(snapshot, signal);
   expect(found).toMatchObject({
     nodes: { 'w-1': '10.0.0.21' },
+    nodeSettings: new Map([['w-1', { labels: { disk: 'ssd' }, taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] }]]),
     configMaps: { 'kube-system/kubeadm-config': { ClusterConfiguration: CONFIGURATION } },
     pods: [
       { name: 'default/bound', node: 'w-1', hasOwner: false },

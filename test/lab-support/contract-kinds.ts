@@ -26,6 +26,8 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'changes of settings': ['component-settings', 'kubeadm-addon', 'kubelet-settings', 'node-reporting', 'objects-absent', 'shared-entry', 'unit-absent'],
   'applications on control planes': ['control-plane-schedulable'],
   'modes of kube-proxy': ['kube-proxy-due', 'kube-proxy-replaced', 'kube-proxy-rules', 'kube-proxy-switched'],
+  'running processes and pods': ['component-running', 'pods-kept', 'pods-noted'],
+  'labels and taints of others': ['settings-back', 'settings-kept'],
   DNS: ['dns-address', 'dns-settings'],
   'damaged nodes': ['control-plane-marked', 'kubeadm-manifest', 'node-registered'],
   'repairs of audit': [

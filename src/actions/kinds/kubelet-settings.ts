@@ -2,12 +2,16 @@ import { fileKey } from '../../facts/keys.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
+
+/** A file in which the kubelet records what it has assigned to pods. */
+export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
 
 /** A kubelet that runs with this configuration, and whose node is Ready. If it is not, the action restores the old file. */
 export interface KubeletSettingsAction {
@@ -17,6 +21,8 @@ export interface KubeletSettingsAction {
   readonly content: TextRef;
   /** The file as the plan saw it. If the host has another one, the action fails as drifted. */
   readonly was: { readonly sha256: string; readonly text: string };
+  /** The kubelet starts with the new settings only without these files. */
+  readonly states?: readonly KubeletState[];
 }
 
 const UNIT = 'kubelet.service';
@@ -26,8 +32,15 @@ const MOST_STARTS = 3;
 
 const READY = '{range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}';
 
+/** A kubelet that runs would write the files again. Without them it starts with any policy, so they go before the settings change. */
+function withoutStates(states: readonly KubeletState[]): readonly string[] {
+  return states.length === 0
+    ? []
+    : [KUBELET_DATA_SHELL, `systemctl stop ${UNIT}`, `rm -f ${states.map((name) => `"$kw_kubelet_data/${name}"`).join(' ')}; sync "$kw_kubelet_data"`];
+}
+
 export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
-  words: ({ node }) => `change the settings of ${node}'s kubelet`,
+  words: ({ node, states = [] }) => `change the settings of ${node}'s kubelet${states.length === 0 ? '' : `, and remove its ${states.join(' and ')}`}`,
   details: ({ path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: UNIT,
@@ -38,7 +51,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.type === 'file' && fact.value.sha256 === content.text ? 'done' : 'absent';
   },
-  script: ({ node, path, content, was }) => ({
+  script: ({ node, path, content, was, states = [] }) => ({
     shell: [
       command('kw_expect', path, was.sha256),
       PUT_BACK_SHELL,
@@ -49,6 +62,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       `  [ "\${1:-}" = True ] && [ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
       `}`,
       `begin=$(date -u +%Y-%m-%dT%H:%M:%SZ)`,
+      ...withoutStates(states),
       `${command('kw_change', path)} ${inputWords([content])}`,
       `systemctl restart ${UNIT} || :`,
       `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
@@ -56,6 +70,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_STARTS} ]; then`,
       `    printf '%s\\n' ${quote(`${node} did not become Ready with the new settings of its kubelet. kubewright restored the old ones. Its messages:`)}`,
       `    journalctl -u ${UNIT} --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500`,
+      ...withoutStates(states),
       `    ${command('kw_put_back', path)}`,
       `    systemctl restart ${UNIT}`,
       '    exit 1',

@@ -30,8 +30,8 @@ export interface NodeSettingsAction {
   readonly dropsAnnotations?: true;
 }
 
-const taintId = ({ key, effect }: NodeTaint): string => `${key}:${effect}`;
-const taintWord = ({ key, value, effect }: NodeTaint): string => (value === '' ? `${key}:${effect}` : `${key}=${value}:${effect}`);
+export const taintId = ({ key, effect }: NodeTaint): string => `${key}:${effect}`;
+export const taintWord = ({ key, value, effect }: NodeTaint): string => (value === '' ? `${key}:${effect}` : `${key}=${value}:${effect}`);
 
 /**
  * Labels and taints that kubewright has set and the cluster file no longer has. Contains only those that still exist, because kubectl fails to remove a missing

@@ -75,6 +75,11 @@ it('says each action in words', () => {
     wait for the rules of kube-proxy in the mode nftables, and remove those of other modes
     record that w-1 has the new mode of kube-proxy
     wait until the pods of the network run on w-1
+    wait until kube-scheduler runs with the flags of its manifest, because its process has others
+    check that the kubelet of w-1 has kept its pods
+    note the running pods of w-1
+    give w-1 back: label disk=ssd
+    keep for w-1: label disk=ssd
     create the service kube-dns again, with the address 10.96.0.3
     change CoreDNS: replicas from 2 to 3
     record machines that stay as they are: w-1
@@ -101,6 +106,9 @@ it('says each action in words', () => {
     add 2 rules in firewalld
     install the SELinux module kubewright, and label the programs
     set SELinux to permissive mode
+    record the data folder /data/containerd in the ledger
+    restart containerd.service, and wait until it serves
+    give vm.max_map_count its earlier value back
     turn swap off
     set net.ipv4.ip_forward = 1
     make a bootstrap token for 30 minutes
@@ -220,6 +228,11 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
+    component-running
+    pods-kept
+    pods-noted
+    settings-back | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node w-1 --overwrite disk=ssd
+    settings-kept | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system patch configmap kubewright-kept --type=merge -p '{"data":{"w-1":"{\\"labels\\":{\\"disk\\":\\"ssd\\"},\\"taints\\":[]}"}}'
     dns-address | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete -n kube-system service/kube-dns --ignore-not-found; kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache create -f kube-dns.yaml
     dns-settings | kube-system/Deployment/coredns: patch Deployment of all nodes
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
@@ -256,6 +269,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     selinux | semodule -i /etc/kubewright/kubewright.cil
     restorecon -iR /usr/local/lib/kubewright
     selinux | setenforce 0
+    data-folder
+    runtime-restarted | systemctl restart containerd.service | restarts containerd.service
+    sysctl-restored
     swap-off | swapoff -a
     sysctl | sysctl -w net.ipv4.ip_forward=1
     token-create | kubeadm token create --ttl 30m --description kubewright

@@ -134,6 +134,11 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'control-plane-marked': fc.record({ node }),
   'control-plane-retired': fc.record({ node }),
   'controllers-restarted': fc.record({ node, health }),
+  'component-running': fc.record({ component: fc.constantFrom('etcd', 'kube-scheduler'), command: fc.array(word, { minLength: 1 }) }),
+  'pods-kept': fc.record({ node, expected: fc.array(word) }),
+  'pods-noted': fc.record({ node }),
+  'settings-back': fc.record({ node, labels: fc.dictionary(fc.constantFrom('disk', 'rack'), word), taints }),
+  'settings-kept': fc.record({ node, labels: fc.dictionary(fc.constantFrom('disk', 'rack'), word), taints }),
   'dns-address': fc.record({ address: fc.constantFrom('10.96.0.3', '10.96.0.53'), config: content }),
   'dns-settings': fc.record({
     changes: fc.array(word, { minLength: 1 }),

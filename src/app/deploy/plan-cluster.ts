@@ -33,6 +33,7 @@ import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Between, Sources } from './plan-stage.ts';
 import { planStage } from './plan-stage.ts';
 import { withAddons } from './plan-with-addons.ts';
+import type { Passed } from './preflight.ts';
 import { preflight } from './preflight.ts';
 
 /**
@@ -89,14 +90,14 @@ async function planVersion(loaded: LoadedCluster, source: ArtifactSource, contex
 
 async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, first: Look, context: PlanContext): Promise<PlannedCluster> {
   const { cluster } = loaded;
-  const warningFlags = await judgeMachines(loaded, source, first, context);
+  const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
   const { aside, published, fleet } = look;
   const addons = await withAddons(loaded, look, { ...context, source, obtained, fleet });
   const { input, given: secrets } = addons;
   const { snapshot } = input;
 
-  const answer = planDeploy({ ...input, aside, artifacts: artifactRefsOf(addons.obtained, published) });
+  const answer = planDeploy({ ...input, aside, ignoredChecks, artifacts: artifactRefsOf(addons.obtained, published) });
   const { refused, removals, unstarted, changes } = answer;
   refuseWhatCannotBe(loaded, snapshot, answer);
   checkWellFormed(answer.plan, new Set(secrets.keys()));
@@ -129,14 +130,14 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
 }
 
 /** Runs preflight, and reports the machines that the plan leaves out. Returns the `--allow` flags that a run needs for the warnings. */
-async function judgeMachines(loaded: LoadedCluster, { packages, architectures }: ArtifactSource, { input, aside, fleet }: Look, context: PlanContext): Promise<readonly string[]> {
+async function judgeMachines(loaded: LoadedCluster, { packages, architectures }: ArtifactSource, { input, aside, fleet }: Look, context: PlanContext): Promise<Passed> {
   const { cluster, snapshot } = input;
   const { onProgress } = context;
   if (aside.size > 0) onProgress(`skipping ${nameRanges([...aside])}, which this change does not affect`);
   for (const line of doubtLines(cluster.nodes, snapshot)) onProgress(line);
-  const flags = await preflight(loaded, snapshot, { ...context, fleet, packages, architectures });
+  const passed = await preflight(loaded, snapshot, { ...context, fleet, packages, architectures, coreDns: input.release.images.coredns.split(':').at(-1) });
   for (const line of unseenLines(unseenMachines(loaded, snapshot).members)) onProgress(line);
-  return flags;
+  return passed;
 }
 
 interface Obtained {

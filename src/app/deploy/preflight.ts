@@ -26,6 +26,13 @@ import { partListsOf } from '../look/part-lists-of.ts';
 import { tryNetwork } from '../look/try-network.ts';
 import type { Consent } from '../consents/consents.ts';
 import type { Purpose } from '../flow/purpose.ts';
+import { CHECKS_OF_NODE } from '../../facts/upgrade/kubeadm-checks.ts';
+import type { Fields } from '../../planners/changes/read-yaml.ts';
+import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { settingsTree } from '../../planners/documents/shared-text.ts';
+import { mergePatch } from '../../planners/settings/merge-patch.ts';
+import { failedKubeadmChecks, kubeadmCheck } from '../../rules/preflight/kubeadm-check.ts';
+import { presumedRelease } from '../../catalogue/catalogue.ts';
 
 export interface PreflightContext {
   readonly fleet: Fleet;
@@ -36,6 +43,8 @@ export interface PreflightContext {
   readonly packages?: PackagesWay;
   /** The source has artifacts for these. Default: all. */
   readonly architectures?: readonly Architecture[] | undefined;
+  /** The tag of CoreDNS in the release. Default: that of the known release of its minor version. */
+  readonly coreDns?: string | undefined;
 }
 
 /** The result of preflight. */
@@ -46,6 +55,8 @@ export interface Judged {
   readonly warnings: readonly FindingJson[];
   /** An upgrade has no way back, so people see everything that could not be checked. */
   readonly isUpgrade: boolean;
+  /** Checks that kubeadm must ignore if the run goes on. */
+  readonly ignoredChecks: NonNullable<DeployInput['ignoredChecks']>;
 }
 
 /** Judges the machines as they were seen. If some of them are not nodes yet, tests the network between all of them first. Changes nothing. */
@@ -59,6 +70,7 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
     architectures: context.architectures ?? architectures,
     packages,
     kubeletFlags: minor.settings.flags.kubelet,
+    kubeletSettings: kubeletSettingsOf(cluster),
     snapshot,
     network: undefined,
   };
@@ -69,13 +81,26 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   if (isWanted && held !== undefined) onProgress(`skipping the test of the network between machines: ${held[0]} is locked by ${held[1].owner}`);
   if (isTried) onProgress(`testing the network between ${count(among.length, 'machine')}`);
   const network = isTried ? await tryNetwork({ fleet, parts: input.parts, nodes: among, signal }) : undefined;
-  const upgrade = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
+  const looked = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
+  const upgrade = looked && { ...looked, coreDns: context.coreDns ?? presumedRelease(looked.to)?.images.coredns.split(':').at(-1) };
+  const ignoredChecks = upgrade === undefined ? checksOfBegunUpgrade(allowed) : failedKubeadmChecks({ ...input, upgrade });
   const { findings, unknown: unseen } = preflightFindings({ ...input, network, upgrade, manualFlags: manualFlags(cluster, snapshot) });
   // Nobody has asked the others.
   const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
   const errors = findings.filter(({ severity }) => severity === 'error');
   const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, allowed));
-  return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined };
+  return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined, ignoredChecks };
+}
+
+/** Once the first control plane has the new version, preflight no longer judges the upgrade. The other nodes may still need the exception. */
+function checksOfBegunUpgrade(allowed: readonly Consent[]): Judged['ignoredChecks'] {
+  return allowed.filter(({ code }) => code === kubeadmCheck.code).flatMap(({ node }) => CHECKS_OF_NODE.map((check) => ({ check, ...(node !== undefined && { node }) })));
+}
+
+function kubeletSettingsOf({ wide, nodes }: LoadedCluster['cluster']): NonNullable<PreflightInput['kubeletSettings']> {
+  const shared = settingsTree(wide.kubeletConfig) as unknown as Fields;
+  const own = new Map<string, Fields>(nodes.map(({ name, kubeletConfig }) => [name, kubeletConfig.openFor(name)]));
+  return (node) => mergePatch(shared, own.get(node) ?? {});
 }
 
 const DEFAULT_MTU = 1500;
@@ -96,11 +121,16 @@ function isAllowed({ code, node }: FindingJson, allowed: readonly Consent[]): bo
   return allowed.some((consent) => consent.code === code && (consent.node === undefined || consent.node === node));
 }
 
+/** What a plan takes over from a preflight that lets it continue. */
+export interface Passed extends Pick<Judged, 'ignoredChecks'> {
+  readonly flags: readonly string[];
+}
+
 /**
  * Returns if the plan may continue. Otherwise throws before any change, with the whole report as its answer. The code is `host-unreachable` if unreachable
  * machines are the only problem, else `refused`. If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
  */
-export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<readonly string[]> {
+export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<Passed> {
   const { purpose, onProgress } = context;
   const consents = purpose.kind === 'run' ? purpose.consents : undefined;
   const judged = await judgePreflight(loaded, snapshot, context, consents?.allowed ?? []);
@@ -108,7 +138,7 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   if (errors.length > 0) throw refusal(judged);
   if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
   for (const line of passedWords(judged)) onProgress(line);
-  return consents === undefined ? flagsFor(warnings) : [];
+  return { flags: consents === undefined ? flagsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
 }
 
 /** Lines about a preflight that lets the plan continue. */

@@ -6,6 +6,9 @@ import { messageIn, textAt } from './protobuf.ts';
 import { readBucket } from './read-bolt.ts';
 import { volumeIn } from './backup-volumes.ts';
 import type { Volume } from '../../facts/workloads/workload-facts.ts';
+import { keptOf } from '../../facts/kept-settings.ts';
+import type { KeptSettings } from '../../facts/kept-settings.ts';
+import { RECORD_NAMESPACE, recordName, recordOf } from '../../facts/node-record.ts';
 
 const ROOT = '/registry/';
 /** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
@@ -18,9 +21,11 @@ const ABORT_EVERY = 4096;
 const KEY_VALUE = { key: 1, value: 5 } as const;
 const ENVELOPE = { raw: 2 } as const;
 const OBJECT = { metadata: 1, spec: 2, status: 3 } as const;
-const METADATA = { uid: 5, ownerReferences: 13 } as const;
+const METADATA = { uid: 5, labels: 11, ownerReferences: 13 } as const;
 const OWNER = { controller: 6 } as const;
 const POD_SPEC = { nodeName: 10 } as const;
+const NODE_SPEC = { taints: 5 } as const;
+const TAINT = { key: 1, value: 2, effect: 3 } as const;
 const NODE_STATUS = { addresses: 5 } as const;
 const NODE_ADDRESS = { type: 1, address: 2 } as const;
 const CONFIG_MAP = { data: 2 } as const;
@@ -28,7 +33,7 @@ const ENTRY = { key: 1, value: 2 } as const;
 
 /** Kinds that start pods, by their names in etcd. */
 const WORKLOADS: ReadonlySet<string> = new Set(['controllers', 'cronjobs', 'daemonsets', 'deployments', 'jobs', 'replicasets', 'statefulsets']);
-/** The only ConfigMaps that are read. */
+/** The only ConfigMaps that are read, besides the records of nodes. */
 const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
 
 export interface BackupPod {
@@ -46,6 +51,8 @@ export interface BackupObjects {
   readonly uid: string;
   /** Internal address of each node. Empty if it has none. */
   readonly nodes: Readonly<Record<string, string>>;
+  /** Labels and taints that came neither from Kubernetes nor from the cluster file. Only nodes that have some. */
+  readonly nodeSettings: ReadonlyMap<string, KeptSettings>;
   readonly configMaps: ForeignObjects;
   readonly pods: readonly BackupPod[];
   readonly volumes: readonly Volume[];
@@ -74,7 +81,7 @@ export async function readBackupObjects(path: string, signal: AbortSignal): Prom
 
 type Found =
   | { readonly what: 'uid'; readonly uid: string }
-  | { readonly what: 'node'; readonly name: string; readonly address: string }
+  | { readonly what: 'node'; readonly name: string; readonly address: string; readonly settings: KeptSettings }
   | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
   | { readonly what: 'volume'; readonly volume: Volume | undefined }
   | { readonly what: 'pod'; readonly pod: BackupPod }
@@ -87,9 +94,11 @@ function foundAt(path: string, revision: Message): Found | undefined {
   if (WORKLOADS.has(kind)) return { what: 'workload', name };
   if (kind === 'persistentvolumes') return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
-  if (kind === 'minions') return { what: 'node', name, address: addressIn(objectIn(revision)) };
+  if (kind === 'minions') return { what: 'node', name, address: addressIn(objectIn(revision)), settings: settingsIn(objectIn(revision)) };
   if (path === 'namespaces/kube-system') return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
-  return kind === 'configmaps' && CONFIG_MAPS.has(name) ? { what: 'config-map', name, data: dataIn(objectIn(revision)) } : undefined;
+  return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name.startsWith(recordOfNode('')))
+    ? { what: 'config-map', name, data: mapIn(objectIn(revision), CONFIG_MAP.data) }
+    : undefined;
 }
 
 /** Empty if the object is encrypted or not in this format. */
@@ -115,8 +124,29 @@ function addressIn(node: Message): string {
   return internal === undefined ? '' : textAt(internal, NODE_ADDRESS.address);
 }
 
-function dataIn(configMap: Message): Readonly<Record<string, string>> {
-  const entries = (configMap.get(CONFIG_MAP.data) ?? []).map(messageIn);
+function settingsIn(node: Message): KeptSettings {
+  const taints = (fieldOf(node, OBJECT.spec).get(NODE_SPEC.taints) ?? []).map(messageIn);
+  return {
+    labels: mapIn(fieldOf(node, OBJECT.metadata), METADATA.labels),
+    taints: taints.map((taint) => ({ key: textAt(taint, TAINT.key), value: textAt(taint, TAINT.value), effect: textAt(taint, TAINT.effect) })),
+  };
+}
+
+const recordOfNode = (node: string): string => `${RECORD_NAMESPACE}/${recordName(node)}`;
+
+function nodeSettingsOf(all: readonly Found[]): BackupObjects['nodeSettings'] {
+  const maps = new Map(all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data] as const] : [])));
+  const entries = all.flatMap((found) => {
+    if (found.what !== 'node') return [];
+    const { labels = '', taints = '' } = maps.get(recordOfNode(found.name)) ?? {};
+    const kept = keptOf({ ...found.settings, record: recordOf(labels, taints) });
+    return kept === undefined ? [] : [[found.name, kept] as const];
+  });
+  return new Map(entries);
+}
+
+function mapIn(message: Message, field: number): Readonly<Record<string, string>> {
+  const entries = (message.get(field) ?? []).map(messageIn);
   return Object.fromEntries(entries.map((entry) => [textAt(entry, ENTRY.key), textAt(entry, ENTRY.value)]));
 }
 
@@ -124,7 +154,8 @@ function objectsOf(all: readonly Found[]): BackupObjects {
   return {
     uid: all.find((found) => found.what === 'uid')?.uid ?? '',
     nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
-    configMaps: foreignObjects(Object.fromEntries(all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data]] : [])))),
+    nodeSettings: nodeSettingsOf(all),
+    configMaps: foreignObjects(Object.fromEntries(all.flatMap((found) => (found.what === 'config-map' && CONFIG_MAPS.has(found.name) ? [[found.name, found.data]] : [])))),
     pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
     volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
     workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),

@@ -35,7 +35,7 @@ export interface RestoreContext extends PlanContext {
 /** Plans the cluster of the file with the contents of a backup. Throws before it looks at any machine if the backup does not fit the file. */
 export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, context: RestoreContext): Promise<PlannedCluster> {
   const { defaults } = fitToFile(loaded, backup);
-  for (const line of lossesOf(backup)) context.onProgress(line);
+  for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
   const restoration = restorationOf(backup, defaults);
   const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
@@ -86,6 +86,13 @@ function lossesOf({ objects }: OpenedBackup): readonly string[] {
   return lost.length === 0 ? [] : [`pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`];
 }
 
+/** Only nodes of the same name get their labels and taints back. */
+function lostSettings({ cluster }: LoadedCluster, { objects }: OpenedBackup): readonly string[] {
+  const gone = [...objects.nodeSettings].filter(([name]) => !cluster.nodes.some((node) => node.name === name));
+  const keys = [...new Set(gone.flatMap(([, { labels, taints }]) => [...Object.keys(labels), ...taints.map(({ key }) => key)]))];
+  return gone.length === 0 ? [] : [`the file has no node ${nameRanges(gone.map(([name]) => name))}, so these labels and taints of the backup do not come back: ${shown(keys)}`];
+}
+
 const shown = (names: readonly string[]): string => `${names.slice(0, SHOWN).join(', ')}${names.length > SHOWN ? ` and ${names.length - SHOWN} more` : ''}`;
 
 function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup, defaults: Features): Restoration {
@@ -97,6 +104,7 @@ function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: Opene
     sizeBytes: snapshotBytes,
     bumpRevisions: LEAST_BUMP + ageSeconds * WRITES_PER_SECOND,
     waitingPods: objects.pods.flatMap(({ name, node }) => (node === '' ? [name] : [])),
+    nodeSettings: objects.nodeSettings,
     keyFiles: SHARED_PKI_FILES,
     defaults,
   };

@@ -59,7 +59,11 @@ export async function judgeWorkloads(plan: DeployPlan, { cluster, snapshot, remo
   const verdicts = judgeMaintenance({ nodes, arrivals, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
   const workloads = verdicts.map(workloadsJson);
   if (purpose.kind === 'run') checkWorkloadConsents(workloads, purpose.consents);
-  return { plan: withUnmanaged(plan, verdicts), workloads: workloads.length === 0 ? undefined : workloads, allow: purpose.kind === 'run' ? [] : workloadFlags(workloads) };
+  return {
+    plan: withExpectedLosses(withUnmanaged(plan, verdicts), verdicts),
+    workloads: workloads.length === 0 ? undefined : workloads,
+    allow: purpose.kind === 'run' ? [] : workloadFlags(workloads),
+  };
 }
 
 /** Every run takes the lock of a control plane. If a drained node has left since, only that lock shows that the run did not end. */
@@ -99,4 +103,18 @@ function withUnmanaged(plan: DeployPlan, verdicts: readonly NodeVerdict[]): Depl
     return action.kind === 'node-drained' && ends !== undefined ? { ...planned, action: { ...action, ends } } : planned;
   };
   return byNode.size === 0 ? plan : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
+}
+
+/** A run gets here only if the user has allowed these losses, so they do not stop it. */
+function withExpectedLosses(plan: DeployPlan, verdicts: readonly NodeVerdict[]): DeployPlan {
+  const ended = (node: string): readonly string[] =>
+    verdicts
+      .filter((verdict) => verdict.node === node)
+      .flatMap(({ concerns }) => concerns.flatMap(({ effect, object }) => (effect === 'ended' ? [object.replace(/^pod /, '')] : [])));
+  const withPods = (planned: DeployStep['actions'][number]): DeployStep['actions'][number] => {
+    const { action } = planned;
+    const expected = action.kind === 'pods-kept' ? ended(action.node) : [];
+    return action.kind === 'pods-kept' && expected.length > 0 ? { ...planned, action: { ...action, expected } } : planned;
+  };
+  return verdicts.length === 0 ? plan : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
 }

@@ -15,6 +15,7 @@ import { podSection } from '../probes/workloads.ts';
 import { servingRequestsShell } from '../serving-requests.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { sectionScript } from '../section-script.ts';
+import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
 const SHARED_CONFIG_MAPS = [
@@ -24,7 +25,8 @@ const SHARED_CONFIG_MAPS = [
   'kube-system/coredns',
   'kube-system/kubewright',
   'kube-public/cluster-info',
-  // These two are lists of nodes.
+  // These are lists of nodes.
+  KEPT_SETTINGS_NAME,
   `${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`,
   `${DEPARTED_NODES.namespace}/${DEPARTED_NODES.name}`,
 ] as const;

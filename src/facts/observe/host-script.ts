@@ -16,6 +16,7 @@ import { MACHINE_STATE } from '../machine/machine-state.ts';
 import { RUNTIME_CONFIG } from '../machine/runtime-config.ts';
 import { sysctlPath } from '../../model/node-system.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
+import { OTHER_MANIFESTS_SHELL } from '../manifest-copies.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -54,6 +55,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ...machineSections(DEPLOYED_PROGRAMS).map(({ name, shell }): Section => [name, shell]),
     ['certificates', each(probes.certificates, PRINT_CERTIFICATES)],
     ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
+    ['othermanifests', OTHER_MANIFESTS_SHELL],
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
     ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],

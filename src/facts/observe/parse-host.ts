@@ -19,6 +19,7 @@ import { originalDigest } from '../image-copies.ts';
 import { parseRunningMachine } from '../machine/running-machine.ts';
 import { parseMachineState } from '../machine/machine-state.ts';
 import { parseRuntimeConfig } from '../machine/runtime-config.ts';
+import { parseManifestCopies } from '../manifest-copies.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
@@ -35,6 +36,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
   };
   const platform = parsePlatform(of('platform'), of('modules'));
   const preflight = probes.preflight ? parsePreflight(of('preflight')) : undefined;
+  const manifestCopies = parseManifestCopies(sections.get('othermanifests') ?? '');
   return {
     ...parseRunningMachine(of, platform.container),
     platform,
@@ -49,6 +51,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     hasEtcdData: of('etcddata').trim() === 'yes',
     runs: parseRuns(of('runs')),
     lock: parseLock(of('lock')),
+    ...(manifestCopies.length > 0 && { manifestCopies }),
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
     ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),

@@ -11,14 +11,16 @@ const ADVERTISED_ENDPOINT = 'kubeadm.kubernetes.io/kube-apiserver.advertise-addr
 const MOST_MANIFESTS = 100;
 
 /** Shell that prints what `parseManifests` reads about the directory `$dir`. The kubelet ignores names with a leading dot, and so does the pattern. */
-export const PRINT_MANIFESTS = `k=0
-for f in "$dir"/*; do
+export const printManifests = (skipped: readonly string[]): string => `k=0
+for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.join('|')}) continue ;; esac`}
   [ -e "$f" ] || [ -L "$f" ] || continue
   k=$((k + 1)); [ "$k" -le ${MOST_MANIFESTS} ] || break
   if [ -f "$f" ]; then printf 'file|%s|%s|%s\\n' "$(printf %s "$f" | base64 -w0)" "$(stat -L -c %s "$f")" "$(head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0)"
   elif [ -L "$f" ]; then printf 'dangling|%s||\\n' "$(printf %s "$f" | base64 -w0)"
   elif [ ! -d "$f" ]; then printf 'special|%s||\\n' "$(printf %s "$f" | base64 -w0)"; fi
 done`;
+
+export const PRINT_MANIFESTS = printManifests([]);
 
 /** The manifests of static pods. If the kubelet cannot use a file, its fact has the reason. */
 export function parseManifests(text: string): readonly ManifestFact[] {

@@ -6,6 +6,7 @@ import { sectionAnswer } from '../section-script.ts';
 import type { ApiClient, RequestedApi, SpaceFact, UpgradeFacts } from './upgrade-facts.ts';
 import { INCOMPLETE, PLACES } from './upgrade-script.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
+import { NODE_CHECKS, parseKubeadmChecks } from './kubeadm-checks.ts';
 
 const KIBIBYTE = 1024;
 
@@ -18,9 +19,10 @@ export function parseUpgrade(answer: string, role: Role): UpgradeFacts {
     const [kibibytes = '', mountPoint = ''] = line.split('|');
     return { path: PLACES[role][index] ?? mountPoint, availableBytes: Number(kibibytes) * KIBIBYTE, mountPoint };
   });
-  if (role === 'worker') return { spaces };
+  const checked = sections.has(NODE_CHECKS.name) && { kubeadm: parseKubeadmChecks(sections) };
+  if (role === 'worker') return { spaces, ...checked };
   const etcdBytes = Number(sectionAnswer(sections, 'etcd')?.output.trim() ?? 0) * KIBIBYTE;
-  return { spaces, controlPlane: { etcdBytes, members: parseEtcdMembers(sections), requested: requestedIn(sections), clients: clientsIn(sections) } };
+  return { spaces, ...checked, controlPlane: { etcdBytes, members: parseEtcdMembers(sections), requested: requestedIn(sections), clients: clientsIn(sections) } };
 }
 
 function requestedIn(sections: ReadonlyMap<string, string>): Fact<readonly RequestedApi[]> {

@@ -1,5 +1,6 @@
 import type { Fact } from '../../plan/fact.ts';
 import type { ListedMember } from '../decisions/member-differences.ts';
+import type { FailedCheck } from './kubeadm-checks.ts';
 
 /** A resource of an API version that a later release no longer serves. */
 export interface RequestedApi {
@@ -30,6 +31,8 @@ export interface SpaceFact {
 /** What decides whether a node can be upgraded. */
 export interface UpgradeFacts {
   readonly spaces: readonly SpaceFact[];
+  /** The checks of kubeadm that fail. */
+  readonly kubeadm?: Fact<readonly FailedCheck[]>;
   /** Only of control planes. */
   readonly controlPlane?: {
     /** Size of etcd's data. */

@@ -5,6 +5,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { manifestPath } from '../kubernetes-paths.ts';
 import { OWN_DIRECTORY, sectionsShell } from '../section-script.ts';
 import { MEMBER_LIST } from './member-list.ts';
+import { JOB_CHECK, NODE_CHECKS } from './kubeadm-checks.ts';
 
 /** Of a control plane, `kubeadm upgrade` also copies the data of etcd below `/etc/kubernetes`. */
 export const PLACES = { worker: ['/var/lib'], 'control-plane': ['/var/lib', '/etc/kubernetes'] } as const satisfies Record<Role, readonly string[]>;
@@ -41,7 +42,7 @@ function clientsShell(minor: string): string {
 /** The script that reads what an upgrade to this minor release (`1.37`) needs to know about a node. It changes nothing. */
 export function upgradeScript(role: Role, minor: string): string {
   const space = { name: 'space', shell: spaceShell(role) };
-  if (role === 'worker') return [OWN_DIRECTORY, sectionsShell([space])].join('\n');
-  const first = [space, { name: 'etcd', shell: 'du -sk /var/lib/etcd/member | cut -f 1' }, { name: 'apis', shell: APIS }, MEMBER_LIST];
+  if (role === 'worker') return [OWN_DIRECTORY, sectionsShell([space, NODE_CHECKS])].join('\n');
+  const first = [space, { name: 'etcd', shell: 'du -sk /var/lib/etcd/member | cut -f 1' }, { name: 'apis', shell: APIS }, MEMBER_LIST, NODE_CHECKS, JOB_CHECK];
   return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, [{ name: 'clients', shell: clientsShell(minor) }])].join('\n');
 }

@@ -1,4 +1,4 @@
-import { amountOf } from './amounts.ts';
+import { amountOf } from '../../model/quantity.ts';
 import type { Amounts } from './workload-facts.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@ import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { ListedWorkloads } from '../../sim/encode-workloads.ts';
 import { encodeWorkloads } from '../../sim/encode-workloads.ts';
 import { allocatableWith } from './allocatable.ts';
-import { amountOf } from './amounts.ts';
+import { amountOf } from '../../model/quantity.ts';
 import type { Maintenance, NodeMaintenance } from './judge-maintenance.ts';
 import { judgeMaintenance } from './judge-maintenance.ts';
 import { judgeRestore } from './judge-restore.ts';

@@ -22,37 +22,47 @@ const servesKey = clusterKey('CoreDNS serves', ({ workloads }) => (workloads[COR
 
 /** Drafts the replicas, the resources and the parts of the Corefile that `spec.dns` sets or has stopped setting. Everything else in CoreDNS stays as it is. */
 export function planDnsSettings({ wide, board, parts, restoration }: Planning, needs: readonly DraftNeed[]): SomeStep {
-  // A backup brings its own CoreDNS, which no plan has seen yet.
-  if (parts.dns.owner === 'user' || (restoration !== undefined && coreDnsNow(board)?.corefile === undefined)) return undefined;
-  const { dns = {} } = wide;
   const now = coreDnsNow(board);
-  if (now === undefined) return undefined;
-  const was = now.corefile ?? defaultCorefile(wide.network.dnsDomain);
-  const wanted = corefileWith(was, dns);
-  if ('why' in wanted)
-    return board.refuse(STEP, undefined, `spec.dns cannot go into the Corefile, because ${wanted.why}. Correct it: kubectl -n kube-system edit configmap coredns`);
+  // A backup brings its own CoreDNS, which no plan has seen yet.
+  if (parts.dns.owner === 'user' || now === undefined || (restoration !== undefined && now.corefile === undefined)) return undefined;
+  const { dns = {} } = wide;
+  const corefile = corefileChange(board, now.corefile, wide);
+  if (typeof corefile === 'string') return board.refuse(STEP, undefined, corefile);
   const changed = FIELDS.filter((field) => differsIn(field, now, dns) || now.fields.includes(field) !== (dns[field] !== undefined));
-  if (wanted.text === was && changed.length === 0) return undefined;
-  if (wanted.text !== was && CREDENTIAL.test(was))
-    return board.refuse(
-      STEP,
-      undefined,
-      'the Corefile contains a password, a token or a key, which kubewright writes into no plan. Give it to CoreDNS as a variable from a Secret',
-    );
+  if (corefile === undefined && changed.length === 0) return undefined;
   // A plan that changes CoreDNS relies on its state. Other plans must not, because an autoscaler changes it all the time.
   board.read(undefined, stateKey);
   const fields = FIELDS.filter((field) => dns[field] !== undefined).join(',');
+  const size = sizeOf(changed, dns);
   const action: DnsSettingsAction = {
     kind: 'dns-settings',
-    changes: [...changed.map((field) => wordsOf(field, now, dns)), ...(wanted.text === was ? [] : ['the Corefile'])],
-    ...(wanted.text !== was && { corefile: { text: wanted.text, content: board.texts.add(wanted.text), ...(now.corefile !== undefined && { was }) } }),
-    patch: board.texts.add(patchOf(changed, dns, fields)),
-    ...(changed.includes('replicas') && { replicas: dns.replicas ?? OF_KUBEADM.replicas }),
-    ...(changed.includes('resources') && { resources: dns.resources ?? OF_KUBEADM.resources }),
+    changes: [...changed.map((field) => wordsOf(field, now, dns)), ...(corefile === undefined ? [] : ['the Corefile'])],
+    ...(corefile !== undefined && { corefile }),
+    patch: board.texts.add(patchOf(size, fields)),
+    ...size,
     fields,
     isProven: board.read(undefined, servesKey) === true,
   };
   return board.add({ id: STEP, title: 'change the settings of CoreDNS', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
+}
+
+/** Undefined if the Corefile stays as it is. A text says why it cannot change. */
+function corefileChange(board: Planning['board'], found: string | undefined, { network, dns = {} }: Planning['wide']): DnsSettingsAction['corefile'] | string {
+  const was = found ?? defaultCorefile(network.dnsDomain);
+  const wanted = corefileWith(was, dns);
+  if ('why' in wanted) return `spec.dns cannot go into the Corefile, because ${wanted.why}. Correct it: kubectl -n kube-system edit configmap coredns`;
+  if (wanted.text === was) return undefined;
+  if (CREDENTIAL.test(was)) return 'the Corefile contains a password, a token or a key, which kubewright writes into no plan. Give it to CoreDNS as a variable from a Secret';
+  return { text: wanted.text, content: board.texts.add(wanted.text), ...(found !== undefined && { was }) };
+}
+
+type Size = Pick<DnsSettingsAction, 'replicas' | 'resources'>;
+
+function sizeOf(changed: readonly string[], dns: DnsSettings): Size {
+  return {
+    ...(changed.includes('replicas') && { replicas: dns.replicas ?? OF_KUBEADM.replicas }),
+    ...(changed.includes('resources') && { resources: dns.resources ?? OF_KUBEADM.resources }),
+  };
 }
 
 function coreDnsNow(board: Planning['board']): CoreDnsState | undefined {
@@ -60,12 +70,9 @@ function coreDnsNow(board: Planning['board']): CoreDnsState | undefined {
   return cluster.state === 'known' ? coreDnsStateOf(cluster.value) : undefined;
 }
 
-function patchOf(changed: readonly string[], { replicas, resources }: DnsSettings, fields: string): string {
-  const container = { name: 'coredns', resources: { $patch: 'replace', ...(resources ?? OF_KUBEADM.resources) } };
-  const spec = {
-    ...(changed.includes('replicas') && { replicas: replicas ?? OF_KUBEADM.replicas }),
-    ...(changed.includes('resources') && { template: { spec: { containers: [container] } } }),
-  };
+function patchOf({ replicas, resources }: Size, fields: string): string {
+  const template = resources && { spec: { containers: [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }] } };
+  const spec = { replicas, template };
   return `${JSON.stringify({ metadata: { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } }, spec }, undefined, 2)}\n`;
 }
 

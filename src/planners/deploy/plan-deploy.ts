@@ -40,6 +40,8 @@ import type { DeployPlan } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import type { Start } from './decide-start.ts';
 import { decideStart } from './decide-start.ts';
+import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
+import { checkManifestCopies } from '../settings/manifest-copies.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -57,6 +59,8 @@ export interface DeployInput {
   readonly reinstalled?: ReadonlySet<string> | undefined;
   /** Members of the cluster that were not observed. They get no steps. */
   readonly aside?: ReadonlySet<string>;
+  /** Checks of kubeadm that preflight has reported. A run needs `--allow` for them, so kubeadm ignores them. */
+  readonly ignoredChecks?: Planning['ignoredChecks'];
   /** The only worker that an upgrade changes. Default: all of them. */
   readonly until?: string | undefined;
   /** A backup that becomes the contents of the cluster. If the machines have a cluster already, the plan is that of any other run. */
@@ -138,6 +142,7 @@ function draftDeploy(input: DeployInput): Drafted {
   const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
   const concerned = contexts.filter(({ node }) => !aside.has(node.name));
+  planKeepSettings(planning, removals);
   const { unstarted } = planPhases({
     planning,
     cluster,
@@ -151,6 +156,7 @@ function draftDeploy(input: DeployInput): Drafted {
     upgrade: changes.some((change) => change.change === 'version' && change.why === undefined) ? { rollout: cluster.rollout, until } : undefined,
     notes,
   });
+  checkManifestCopies(input.snapshot, board.steps(), notes);
   checkQuorum(board.steps(), members, notes);
   const unobserved = 'unobserved' in start ? start.unobserved : undefined;
   return { board, changes, removals, unstarted, unsupported: [...unsupported, ...notes.refused], risks: notes.risks, unobserved };
@@ -166,7 +172,20 @@ function planningOf(input: DeployInput, board: DraftBoard, start: Start, found: 
   const { wide } = cluster;
   const restoration = 'init' in start ? input.restoration : undefined;
   const defaults = restoration?.defaults ?? defaultsFrom(board, start, wide);
-  return { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, restoration, addonWork: input.addonWork, ...found };
+  return {
+    wide,
+    board,
+    artifacts,
+    release,
+    defaults,
+    parts: partsOf({ wide, defaults }),
+    isContent,
+    restoration,
+    addonWork: input.addonWork,
+    restoredSettings: input.restoration?.nodeSettings,
+    ignoredChecks: input.ignoredChecks,
+    ...found,
+  };
 }
 
 /** A cluster that cannot be observed gets no new defaults, because nothing runs there. */

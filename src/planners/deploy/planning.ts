@@ -20,6 +20,7 @@ import type { ServingNode } from '../board/step-types.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Restoration } from '../restore/restoration.ts';
 import { sysctlNames } from '../files/system.ts';
+import type { FailedCheck } from '../../facts/upgrade/kubeadm-checks.ts';
 
 /** Context that all planners of a deployment share. */
 export interface Planning {
@@ -40,6 +41,10 @@ export interface Planning {
   readonly leftOut: ReadonlyMap<string, string>;
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;
+  /** Labels and taints of the nodes in that backup. A run that continues a restore has them too. */
+  readonly restoredSettings?: Restoration['nodeSettings'];
+  /** Checks that `kubeadm upgrade` ignores, on one node or on all. */
+  readonly ignoredChecks?: readonly Pick<FailedCheck, 'check' | 'node'>[] | undefined;
 }
 
 /** Whether a text with secrets has this sha256. Planners do not have the secrets, so their caller answers. */

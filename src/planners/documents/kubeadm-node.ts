@@ -75,10 +75,14 @@ export function joinConfiguration(context: NodeContext, facts: HostTraits): obje
 }
 
 /** For `kubeadm upgrade apply` and `kubeadm upgrade node`. The add-ons have a step of their own, after all control planes. */
-export function upgradeConfiguration({ wide, node }: NodeContext, facts: HostTraits, { keepsEtcd }: { readonly keepsEtcd: boolean }): object {
+export function upgradeConfiguration(
+  { wide, node }: NodeContext,
+  facts: HostTraits,
+  { keepsEtcd, ignored = [] }: { readonly keepsEtcd: boolean; readonly ignored?: readonly string[] },
+): object {
   const directory = node.role === 'control-plane' ? UPGRADE_PATCHES : PATCHES_DIR;
   const shared = {
-    ignorePreflightErrors: ignoredPreflightErrors(facts),
+    ignorePreflightErrors: [...new Set([...ignoredPreflightErrors(facts), ...ignored])],
     imagePullPolicy: 'Never',
     patches: { directory },
     skipPhases: ['addon'],

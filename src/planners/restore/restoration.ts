@@ -2,6 +2,7 @@ import type { BlobRef } from '../../actions/kind.ts';
 import type { Features } from '../../model/features.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
+import type { KeptSettings } from '../../facts/kept-settings.ts';
 
 /** A backup that becomes the contents of a new cluster. Its keys are in slots whose values come with the run. */
 export interface Restoration {
@@ -14,6 +15,8 @@ export interface Restoration {
   readonly bumpRevisions: number;
   /** `namespace/name` of pods that no node runs yet. All others are removed with their nodes. */
   readonly waitingPods: readonly string[];
+  /** Labels and taints that others had set, by node. Nodes of the same name get them back. */
+  readonly nodeSettings?: ReadonlyMap<string, KeptSettings> | undefined;
   /** Files of the CAs and service account keys, by their names in the directory for keys. */
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */

@@ -55,7 +55,10 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
   const text = changedManifest(file.text, { component, command, volumes: volumesOf(component, context.wide, defaults) });
-  if (text === undefined) return undefined;
+  // The kubelet replaces variables in a command.
+  if (text === undefined && found.some((word) => word.includes('$('))) return undefined;
+  if (text === undefined)
+    return turns.add({ id, title: `wait for the settings of ${program}`, on: { hostId }, actions: [goal({ kind: 'component-running', component: program, command: found })] });
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(file.text))
     return board.refuse(id, hostId, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);

@@ -1,12 +1,12 @@
 import type { Action } from '../../actions/action.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
-import { fileKey, unitKey } from '../../facts/keys.ts';
+import { clusterKey, fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { StepsByNode, StepHandle, SomeStep } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
+import { after, isPlanned } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { isFields, readYaml } from '../changes/read-yaml.ts';
 import type { Fields } from '../changes/read-yaml.ts';
@@ -23,6 +23,11 @@ import { runsOtherKubelet } from '../upgrade/other-versions.ts';
 import { differingFields } from './differing-fields.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { mergePatch } from './merge-patch.ts';
+import type { RolloutGroup } from '../../model/rollout.ts';
+import { rollOut } from '../maintenance/roll-out.ts';
+import { keepingPods } from '../nodes/keeping-pods.ts';
+import { FIELDS_OF_POLICIES, drainNeedOf } from './drained-fields.ts';
+import type { DrainNeed } from './drained-fields.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
@@ -31,81 +36,120 @@ const FEWEST_AT_ONCE = 3;
 const GROUPS = 20;
 const READY_SECONDS = 120;
 
+interface KubeletNeeds {
+  readonly prepared: ReadonlyMap<string, Preparation>;
+  readonly rollout: readonly RolloutGroup[];
+}
+
 interface KubeletSteps {
   readonly byNode: StepsByNode;
   readonly last: readonly StepHandle[];
 }
 
 /**
- * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then workers in small batches.
- * If a node does not become Ready again, no other batch follows.
+ * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then one worker, then the
+ * others in small batches. If a node loses pods or does not become Ready again, no other batch follows. Nodes whose settings need a drain take turns as in an upgrade.
  */
-export function planKubelets(planning: Planning, contexts: readonly NodeContext[], prepared: ReadonlyMap<string, Preparation>): KubeletSteps {
-  const differing = settingsReader(planning);
+export function planKubelets(planning: Planning, contexts: readonly NodeContext[], { prepared, rollout }: KubeletNeeds): KubeletSteps {
+  const changeOf = changeReader(planning);
+  const changes = new Map(contexts.map((context) => [context, changeOf(context)]));
   const steps = new Map<string, SomeStep>();
   const plan = (context: NodeContext, turns: Turns): void => {
-    const draft = kubeletDraft(planning, context, differing(context));
+    const draft = kubeletDraft(planning, context, changes.get(context));
     if (draft !== undefined) steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
   };
+  const drained = new Set(contexts.filter((context) => changes.get(context)?.drain !== undefined && joinStateOf(planning, context) === 'joined'));
+  const inPlace = contexts.filter((context) => !drained.has(context));
   const turns = new Turns(planning.board);
-  const workers = contexts.filter((context) => !isControlPlane(context));
-  turns.inBatches(contexts.filter(isControlPlane), 1, plan);
-  turns.inBatches(workers, Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS)), plan);
+  turns.inBatches(inPlace.filter(isControlPlane), 1, plan);
+  // The pods of a node that is not Ready never end, and the new settings may be what repairs it.
+  const drains = ({ node }: NodeContext): boolean => planning.board.read(undefined, readyKey(node.name)) === true;
+  if (drained.size > 0) rollOut(planning, { purpose: 'kubelet', contexts: [...drained], groups: rollout, turns, isDue: () => true, drains, work: plan });
+  const workers = inPlace.filter((context) => !isControlPlane(context));
+  const first = workers.findIndex((context) => {
+    turns.inBatches([context], 1, plan);
+    return isPlanned(steps.get(context.node.name));
+  });
+  if (first >= 0) turns.inBatches(workers.slice(first + 1), Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS)), plan);
   return { byNode: steps, last: turns.last() };
 }
 
-function kubeletDraft(planning: Planning, context: NodeContext, settings: readonly Planned<Action>[]): Draft | undefined {
+const readyKey = (node: string) => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+
+function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletChange | undefined): Draft | undefined {
   const { name } = context.node;
   const [id, hostId] = [kubeletStep(name), hostIdOfNode(context)];
   const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(planning.wide), onChange: 'restart' };
   planning.board.ask(unit);
   if (joinStateOf(planning, context) !== 'joined') return undefined;
-  if (!runsOtherKubelet(planning, context))
-    return { id, title: settings.length === 0 ? 'restart the kubelet' : 'change the settings of the kubelet', on: { hostId }, actions: [...settings, goal(unit)] };
+  if (!runsOtherKubelet(planning, context) || change?.drain !== undefined) {
+    const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
+    const title = change === undefined ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
+    return { id, title, on: { hostId }, actions: keepingPods(name, [...(change === undefined ? [] : [change.action]), goal(unit)]) };
+  }
   // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while all control planes are Ready. A kubelet that fails again and
   // again is not stopped: its own upgrade must repair it.
   if (!isControlPlane(context) || planning.board.read(hostId, unitKey(KUBELET_UNIT))?.active !== 'inactive') return undefined;
   return { id, title: 'start the kubelet', on: { hostId }, actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })] };
 }
 
-/** Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the node. Most nodes have the same one, so it is compared once. */
+interface KubeletChange {
+  readonly action: Planned<Action>;
+  readonly drain: DrainNeed | undefined;
+}
+
+/** The action that gives a kubelet its settings, if it has others. */
 export function settingsReader(planning: Planning): (context: NodeContext) => readonly Planned<Action>[] {
+  const changeOf = changeReader(planning, { isUpgraded: true });
+  return (context) => [changeOf(context)].flatMap((change) => change?.action ?? []);
+}
+
+/**
+ * Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the node. Most nodes have the same one, so it is compared once.
+ * Before its upgrade, a kubelet gets only settings that need a drain, because it may not know the others.
+ */
+function changeReader(planning: Planning, { isUpgraded = false } = {}): (context: NodeContext) => KubeletChange | undefined {
   const { board } = planning;
   board.look({ probe: 'file', path: KUBELET_CONFIG, text: true });
   const shared = kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields;
-  const texts = new Map<string, string | undefined>();
+  const texts = new Map<string, ChangedText | undefined>();
   return (context) => {
     const { node } = context;
     const file = board.read(hostIdOfNode(context), fileKey(KUBELET_CONFIG));
     const traits = traitsOf(planning, context);
-    if (file?.type !== 'file' || file.text === undefined || traits === undefined) return [];
+    if (file?.type !== 'file' || file.text === undefined || traits === undefined) return undefined;
     const own = ownKubeletSettings(node.kubeletConfig.openFor(node.name), traits);
-    const key = `${file.sha256} ${JSON.stringify(own)}`;
-    if (!texts.has(key)) texts.set(key, changedText(file.text, mergePatch(shared, own)));
-    const text = texts.get(key);
-    if (text !== undefined && holdsCredential(file.text)) {
-      board.refuse(
-        kubeletStep(node.name),
-        hostIdOfNode(context),
-        `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`,
-      );
-      return [];
+    const isOld = !isUpgraded && joinStateOf(planning, context) === 'joined' && runsOtherKubelet(planning, context);
+    const key = `${file.sha256} ${isOld} ${JSON.stringify(own)}`;
+    if (!texts.has(key)) texts.set(key, changedText(file.text, mergePatch(shared, own), isOld));
+    const changed = texts.get(key);
+    if (changed === undefined) return undefined;
+    if (holdsCredential(file.text)) {
+      const why = `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`;
+      return void board.refuse(kubeletStep(node.name), hostIdOfNode(context), why);
     }
-    return text === undefined
-      ? []
-      : [goal({ kind: 'kubelet-settings', node: node.name, path: KUBELET_CONFIG, content: board.texts.add(text), was: { sha256: file.sha256, text: file.text } })];
+    const { text, drain } = changed;
+    const states = drain !== undefined && drain.states.length > 0 && { states: drain.states };
+    const was = { sha256: file.sha256, text: file.text };
+    return { drain, action: goal({ kind: 'kubelet-settings', node: node.name, path: KUBELET_CONFIG, content: board.texts.add(text), was, ...states }) };
   };
+}
+
+interface ChangedText {
+  readonly text: string;
+  readonly drain: DrainNeed | undefined;
 }
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 
 /** Returns the text with the wanted settings. Undefined if it already has them, or if it is not the configuration of a kubelet. */
-function changedText(text: string, wanted: Fields): string | undefined {
+function changedText(text: string, wanted: Fields, isOld: boolean): ChangedText | undefined {
   const found = readYaml(text);
   if (!isFields(found) || found['kind'] !== wanted['kind']) return undefined;
   // Some versions of kubeadm write the socket here, others write it into the kubelet's arguments.
   const socket = found['containerRuntimeEndpoint'];
   const whole: Fields = socket === undefined || socket === '' ? wanted : { ...wanted, containerRuntimeEndpoint: CRI_SOCKET };
-  const differing = differingFields(found, whole, kubeletZeros);
-  return differing.length === 0 ? undefined : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
+  const differing = differingFields(found, whole, kubeletZeros).filter((field) => !isOld || FIELDS_OF_POLICIES.includes(field));
+  const changed = differing.length === 0 ? undefined : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
+  return changed === undefined ? undefined : { text: changed, drain: drainNeedOf(found, whole) };
 }

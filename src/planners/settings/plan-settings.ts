@@ -19,6 +19,7 @@ import { planKubelets } from './plan-kubelets.ts';
 import { documentChange } from './plan-shared-document.ts';
 import type { WantedDocument } from './plan-shared-document.ts';
 import { planOldFiles } from './control-plane-files.ts';
+import type { RolloutGroup } from '../../model/rollout.ts';
 
 /** Earlier steps that new settings rely on. */
 interface SettingsNeeds {
@@ -27,6 +28,7 @@ interface SettingsNeeds {
   /** Lists the addresses for which kubelets get certificates. */
   readonly addresses: SomeStep;
   readonly kubeProxy: SomeStep;
+  readonly rollout: readonly RolloutGroup[];
 }
 
 export interface SettingsSteps {
@@ -43,9 +45,9 @@ export interface SettingsSteps {
  * Drafts the changes that give a running cluster the settings of the file. It does not matter whether the file has changed or somebody has changed a node by hand. The settings
  * that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there.
  */
-export function planSettings(planning: Planning, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy }: SettingsNeeds): SettingsSteps {
+export function planSettings(planning: Planning, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy, rollout }: SettingsNeeds): SettingsSteps {
   const { wide, defaults, board } = planning;
-  const kubelets = planKubelets(planning, contexts, prepared);
+  const kubelets = planKubelets(planning, contexts, { prepared, rollout });
   const restarted = contexts.filter(({ node }) => isPlanned(kubelets.byNode.get(node.name)));
   // Afterwards, API servers may trust only kubelet certificates from the cluster's CA.
   const certificates = byNode(restarted, (context) => planCertificate(planning, context, after(addresses, kubelets.byNode.get(context.node.name))));

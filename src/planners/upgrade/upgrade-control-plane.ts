@@ -88,5 +88,13 @@ export function upgradeProof(planning: Planning, context: NodeContext): Planned<
 
 export function upgradeContent(planning: Planning, context: NodeContext, how = { keepsEtcd: false }): Content {
   const traits = traitsOf(planning, context);
-  return planning.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, how)));
+  return planning.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, { ...how, ignored: ignoredChecksOf(planning, context) })));
+}
+
+const CHECKS_OF_DNS = ['CoreDNSUnsupportedPlugins', 'CoreDNSMigration'];
+
+/** kubeadm judges CoreDNS even if the user runs it, or if there is none. Both of its checks fail for the same causes. */
+function ignoredChecksOf({ ignoredChecks = [], parts }: Planning, { node }: NodeContext): readonly string[] {
+  const checks = ignoredChecks.filter((each) => (each.node ?? node.name) === node.name).map(({ check }) => check);
+  return parts.dns.owner === 'user' || checks.some((check) => CHECKS_OF_DNS.includes(check)) ? [...checks, ...CHECKS_OF_DNS] : checks;
 }

@@ -12,6 +12,7 @@ import { goal, means } from '../board/step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from './other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
+import { keepingPods } from '../nodes/keeping-pods.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew
@@ -47,7 +48,7 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     title: `upgrade the kubelet to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     disrupts,
-    actions: [
+    actions: keepingPods(name, [
       ...(role === 'worker' ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })] : []),
       ...kubeletPrograms(planning, context),
       // An earlier run has upgraded this control plane, and the file has changed since. The new kubelet may not start with the old settings.
@@ -55,6 +56,6 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
       goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
       goal({ kind: 'kubelet-version', node: name, version }),
       ...(role === 'control-plane' ? [upgradeProof(planning, context)] : []),
-    ],
+    ]),
   });
 }

@@ -46,6 +46,7 @@ import { kubeletResolverMissing } from './kubelet-resolver-missing.ts';
 import { kubernetesEndpointsForeign } from './kubernetes-endpoints-foreign.ts';
 import { kubernetesEndpointsMissing } from './kubernetes-endpoints-missing.ts';
 import { makerUnproven } from './maker-unproven.ts';
+import { manifestTwice } from './manifest-twice.ts';
 import { manifestBroken } from './manifest-broken.ts';
 import { manifestNotRunning } from './manifest-not-running.ts';
 import { manifestsDiffer } from './manifests-differ.ts';
@@ -146,6 +147,7 @@ export const auditRules: readonly AuditRule[] = [
   versionSkew,
   kubeadmConfigVersion,
   manifestBroken,
+  manifestTwice,
   manifestNotRunning,
   manifestsDiffer,
   controlPlaneFilesDiffer,

@@ -6,6 +6,7 @@ import { defineAuditRule } from './audit-rule.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
 import type { MachineComponent } from '../../facts/machine/components.ts';
 import { flagPairs } from '../../facts/machine/flag-pairs.ts';
+import { twinManifests } from './evidence/twin-manifests.ts';
 
 /** The running process counts. The manifest shows what will run after the next restart. */
 export const manifestNotRunning = defineAuditRule({
@@ -26,6 +27,8 @@ export const manifestNotRunning = defineAuditRule({
             severity: 'error',
             title: 'a component of the control plane does not run',
           });
+        // The rule `manifest-twice` names the cause.
+        if (twinManifests(machine.facts.manifests).has(component.manifest.name)) return [];
         // Another rule reports that address.
         const told = name === 'kube-apiserver' ? foreignInManifest(machine)?.where : undefined;
         return complainOf(differences(component, told), { node: machine.name });

@@ -21,6 +21,8 @@ export interface PackagesWay {
 export interface UpgradeInput {
   readonly from: string;
   readonly to: string;
+  /** The tag of CoreDNS in the new release: `v1.14.6`. */
+  readonly coreDns?: string | undefined;
   /** By node. */
   readonly facts: Readonly<Record<string, Observed<UpgradeFacts>>>;
 }
@@ -42,6 +44,7 @@ export interface PreflightInput {
   readonly wide: {
     readonly endpoint: { readonly host: string; readonly port: number };
     readonly proxy?: ClusterWide['proxy'];
+    readonly dns?: ClusterWide['dns'];
     readonly machines?: ClusterWide['machines'];
     readonly network: Ranges & { readonly ipv6?: Ranges };
   };
@@ -52,6 +55,8 @@ export interface PreflightInput {
   readonly packages: PackagesWay;
   /** The flags that the kubelet of the release knows, without dashes. */
   readonly kubeletFlags: readonly string[];
+  /** The fields of KubeletConfiguration that the file sets for a node. Default: none. */
+  readonly kubeletSettings?: (node: string) => Readonly<Record<string, unknown>>;
   readonly snapshot: Snapshot;
   /** Results of the port tests, by node. Undefined if every node is a member already, because then there are no tests. */
   readonly network: Readonly<Record<string, Observed<NetworkFacts>>> | undefined;

@@ -72,6 +72,8 @@ import { dataFolderChanged } from './data-folder-changed.ts';
 import { kernelSettingUnfit } from './kernel-setting-unfit.ts';
 import { runtimeDropped } from './runtime-dropped.ts';
 import { dataFolderProbes } from '../evidence/data-folders.ts';
+import { kubeadmCheck } from './kubeadm-check.ts';
+import { kubeletSettingOverridden } from './kubelet-setting-overridden.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -137,6 +139,8 @@ export const preflightRules: readonly PreflightRule[] = [
   removedApisUsed,
   flagsDropped,
   kubeletFlagsRemoved,
+  kubeletSettingOverridden,
+  kubeadmCheck,
   upgradeSpace,
   etcdMembersDiffer,
 ];

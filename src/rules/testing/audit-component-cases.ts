@@ -21,6 +21,16 @@ export const componentCases: readonly AuditCase[] = [
     'kube-apiserver.yaml',
   ],
   [
+    'a copy of a manifest next to it',
+    broken((draft) => {
+      const [first] = on(draft, 'cp-1').manifests;
+      on(draft, 'cp-1').manifests = [...on(draft, 'cp-1').manifests, ...(first === undefined ? [] : [{ ...first, path: `${first.path}.bak` }])];
+    }),
+    'manifest-twice',
+    'error',
+    '.yaml.bak describe the pod',
+  ],
+  [
     'a manifest that is no YAML',
     broken((draft) => {
       on(draft, 'cp-1').manifests = [...on(draft, 'cp-1').manifests, { path: '/etc/kubernetes/manifests/etcd.yaml.bak', type: 'broken', why: 'line 3: bad' }];

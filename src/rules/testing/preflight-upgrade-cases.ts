@@ -4,6 +4,7 @@ import type { Fact } from '../../plan/fact.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
 import { preflightNodes, readyInput, withMachine } from './preflight-bare.ts';
 import type { PreflightCase } from './preflight-cases.ts';
+import { healthyClusterFacts } from './healthy-snapshot.ts';
 
 const GIBIBYTE = 2 ** 30;
 
@@ -23,6 +24,7 @@ const CIDRS = 'networking.k8s.io/v1beta1 servicecidrs';
 const client = { api: CIDRS, user: 'system:serviceaccount:shop:operator', agent: 'operator/v2', day: '2026-12-20' };
 const kubeletWith = (...flags: readonly string[]): PreflightInput =>
   withMachine('w-1', () => ({ processes: [{ name: 'kubelet', pid: 9, startTicks: 1, args: ['/usr/local/bin/kubelet', '--config=/var/lib/kubelet/config.yaml', ...flags] }] }));
+const ofCluster = (input: PreflightInput): PreflightInput => ({ ...input, snapshot: { ...input.snapshot, cluster: known({ ...healthyClusterFacts, nodes: {} }) } });
 const flag = (word: string) => ({ manualFlags: [{ node: 'cp-2', program: 'kube-apiserver', word }] });
 
 /** Problems that prevent an upgrade. */
@@ -48,6 +50,22 @@ export const upgradeCases: readonly PreflightCase[] = [
     'error',
     undefined,
     'cp-1 has several members',
+  ],
+  [
+    'a node that fails a check of kubeadm',
+    upgrading({ 'w-1': known({ ...worker, kubeadm: known([{ check: 'ContainerRuntimeVersion', why: 'could not connect' }]) }) }, ofCluster(readyInput)),
+    'kubeadm-check',
+    'warning',
+    'w-1',
+    'ContainerRuntimeVersion: could not connect',
+  ],
+  [
+    'a flag of the kubelet against a field of the file',
+    { ...kubeletWith('--max-pods=30'), kubeletSettings: () => ({ maxPods: 200 }) },
+    'kubelet-setting-overridden',
+    'warning',
+    'w-1',
+    'the kubelet runs with --max-pods=30, and the file has maxPods: 200',
   ],
   ['a flag that only a manifest has', { ...upgrading(), ...flag('--oidc-issuer-url=https://id.example') }, 'flags-dropped', 'warning', 'cp-2', 'kube-apiserver --oidc-issuer-url'],
   ['keys for Secrets that only a manifest names', { ...readyInput, ...flag('--encryption-provider-config=/etc/k.yaml') }, 'flags-dropped', 'error', 'cp-2', '/etc/k.yaml'],

@@ -8,12 +8,13 @@ import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../planners/r
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { SimWorld } from '../sim-world.ts';
+import type { Restoration } from '../../planners/restore/restoration.ts';
 
 const ID = 'ab'.repeat(32);
 const FROM = 'cp-2';
 
 /** Returns what a restore gets from a backup of the cluster as it is now. Each run overwrites its secrets at the end, so every run needs new ones. */
-export function backupOf(world: SimWorld, loaded: LoadedCluster): () => Restoring {
+export function backupOf(world: SimWorld, loaded: LoadedCluster, nodeSettings?: Restoration['nodeSettings']): () => Restoring {
   const from = world.machine(FROM);
   const files = new Map([
     ...SHARED_PKI_FILES.map((file) => [backupKeySlot(file).slot, from.text(`${PKI_DIR}/${file}`)] as const),
@@ -26,6 +27,7 @@ export function backupOf(world: SimWorld, loaded: LoadedCluster): () => Restorin
     sizeBytes: 1,
     bumpRevisions: 1,
     waitingPods: [],
+    nodeSettings,
     keyFiles: SHARED_PKI_FILES,
     defaults: featuresOfVersion(3),
   } as const;

@@ -20,6 +20,7 @@ import { checkFileKeys } from './control-plane-files.ts';
 import { checkEndpoint } from './endpoint.ts';
 import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
 import { checkSystem } from './system.ts';
+import { checkKubeletSurprises } from './kubelet-surprises.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -40,6 +41,7 @@ export const allChecks: readonly Check[] = [
   checkFlags,
   checkNodeAddresses,
   checkConfigurationFields,
+  checkKubeletSurprises,
   checkCertSans,
   checkKubeProxy,
   checkEndpoint,

@@ -1,5 +1,6 @@
 import { parseCorefile, zonesOf } from '../../model/corefile.ts';
-import { DNS_INDEX, parseQuantity } from '../../model/dns.ts';
+import { DNS_INDEX } from '../../model/dns.ts';
+import { amountOf } from '../../model/quantity.ts';
 import { addressInRange, addressText, parseRange, rangeContains } from '../../model/ranges.ts';
 import { parseNameServer } from '../dns-schema.ts';
 import type { DocumentPath } from '../document-path.ts';
@@ -61,7 +62,7 @@ function zones({ domain = '', stubDomains = {}, extraServers = '' }: Dns): reado
 function requestsOverLimits({ resources }: Dns): readonly SpecFinding[] {
   return (['cpu', 'memory'] as const).flatMap((name): readonly SpecFinding[] => {
     const [request, limit] = [resources?.requests?.[name], resources?.limits?.[name]];
-    if (request === undefined || limit === undefined || (parseQuantity(String(request)) ?? 0) <= (parseQuantity(String(limit)) ?? 0)) return [];
+    if (request === undefined || limit === undefined || amountOf(name, request) <= amountOf(name, limit)) return [];
     return [{ code: 'dns-request-over-limit', path: at('resources', 'requests', name), message: `the request of ${request} is above the limit of ${limit}` }];
   });
 }

@@ -10,6 +10,7 @@ import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { arrivalsOf, proxiesOf } from '../milestones.ts';
 import { planSchedulable } from '../../nodes/plan-schedulable.ts';
+import { planSettingsBack } from '../../nodes/plan-kept-settings.ts';
 
 type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 
@@ -17,7 +18,9 @@ type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 export function planLabels(planning: Planning, context: NodeContext, { api, repairs, joins, proofs }: Joined): SomeStep {
   const { name } = context.node;
   const needs = [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))];
-  const settings = planNodeSettings(planning, context, needs);
+  const back = planSettingsBack(planning, context, needs);
+  const own = planNodeSettings(planning, context, [...needs, ...after(back)]);
+  const settings = isPlanned(back) && !isPlanned(own) ? back : own;
   // The taints of the file come first, or pods could get there in between.
   const schedulable = planSchedulable(planning, context, [...needs, ...after(settings)]);
   return isPlanned(schedulable) ? schedulable : settings;

@@ -1,0 +1,50 @@
+import { processKey } from '../../facts/keys.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
+import { quote } from '../../shell/quote.ts';
+import { sha256 } from '../../util/sha256.ts';
+import type { Kind } from '../kind.ts';
+import { withHost } from '../predict.ts';
+
+/** The process of a static pod has the command that its manifest already has. */
+export interface ComponentRunningAction {
+  readonly kind: 'component-running';
+  readonly component: (typeof CONTROL_PLANE_COMPONENTS)[number];
+  readonly command: readonly string[];
+}
+
+/** The kubelet reads its manifests every 20 s, and gives the old process 30 s to end. */
+const STARTED_SECONDS = 90;
+
+const digestOf = (words: readonly string[]): string => sha256(words.map((word) => `${word}\n`).join(''));
+
+export const componentRunningKind: Kind<ComponentRunningAction> = {
+  words: ({ component }) => `wait until ${component} runs with the flags of its manifest, because its process has others`,
+  details: () => ({}),
+  probes: () => [],
+  progress: ({ component, command }, reading) => {
+    // Other steps and rules deal with a component that does not run.
+    const wanted = digestOf(command);
+    const fact = reading.read(
+      processKey(component, (all) => all.length === 0 || all.some(({ args }) => digestOf(args.slice(0, command.length)) === wanted), 'match their manifest'),
+    );
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value ? 'done' : 'absent';
+  },
+  lasts: () => ({ mostSeconds: STARTED_SECONDS }),
+  script: ({ component, command }) => ({
+    shell: `has_flags() {
+  for p in $(kw_pids ${quote(component)}); do
+    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | head -n ${command.length} | sha256sum | cut -d' ' -f1)" != ${digestOf(command)} ] || return 0
+  done
+  return 1
+}
+kw_until ${STARTED_SECONDS} ${quote(`${component} to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`)} has_flags || {
+  journalctl -u kubelet --no-pager -o cat -n 500 2>&1 | grep -F ${quote(component)} | grep -E '^[EF][0-9]{4}' | tail -n 2 | cut -c 1-500
+  exit 1
+}`,
+    inputs: [],
+  }),
+  predict: ({ component, command: args }, view) =>
+    withHost(view, ({ processes }) => ({ processes: processes.map((process) => (process.name === component ? { ...process, args } : process)) })),
+};

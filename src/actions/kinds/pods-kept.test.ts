@@ -1,0 +1,41 @@
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { FakeRoot } from '../testing/run-compiled.ts';
+
+const BEFORE = 'u1 shop/web Running -\nu2 shop/db Running -\nu3 shop/job Running -\nu4 shop/old Failed OutOfcpu\n';
+
+/** The kubelet reports `after` only at the third request. Until then, the token of shop/db is the old one. */
+function restart(after: string, expected: readonly string[] = []) {
+  const root = new FakeRoot();
+  onTestFinished(() => root.remove());
+  root.moves('/etc/systemd');
+  mkdirSync(dirname(root.at(KUBELET_DROP_IN)), { recursive: true });
+  writeFileSync(root.at(KUBELET_DROP_IN), `ExecStart=kubelet --root-dir=${root.at('data')}\n`);
+  const volume = root.at('data/pods/u2/volumes/kubernetes.io~projected/kube-api-access-x');
+  mkdirSync(volume, { recursive: true });
+  writeFileSync(`${volume}/..data`, '');
+  utimesSync(`${volume}/..data`, 1, 1);
+  writeFileSync(root.at('before'), BEFORE);
+  writeFileSync(root.at('after'), after);
+  root.standIn('sleep');
+  root.standIn(
+    'kubectl',
+    `if [ "$(grep -c ^kubectl ${root.at('calls')})" -lt 3 ]; then cat ${root.at('before')}; else cat ${root.at('after')}; touch -d tomorrow '${volume}/..data'; fi`,
+  );
+  return root.run([
+    { role: 'means', action: { kind: 'pods-noted', node: 'w-1' } },
+    { role: 'means', action: { kind: 'pods-kept', node: 'w-1', expected } },
+  ]);
+}
+
+const LOST = BEFORE.replace('shop/db Running -', 'shop/db Failed OutOfcpu');
+
+it('fails and names a pod that the kubelet ends only after it is Ready', () => {
+  expect(restart(LOST)).toMatchObject({ exitCode: 1, output: [expect.stringContaining('the kubelet of w-1 ended these pods'), 'shop/db (OutOfcpu)'] });
+});
+
+it('accepts an allowed loss, and pods that fail by themselves', () => {
+  expect(restart(LOST.replace('shop/job Running', 'shop/job Failed'), ['shop/db'])).toMatchObject({ exitCode: 0, output: [] });
+});

@@ -1,0 +1,69 @@
+import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import type { MeansKind } from '../kind.ts';
+
+/** Notes the running pods of a node, for `PodsKeptAction` in the same step. */
+export interface PodsNotedAction {
+  readonly kind: 'pods-noted';
+  readonly node: string;
+}
+
+/** The kubelet has admitted the noted pods again after its restart. It ends those that no longer fit, and no disruption budget holds it back. */
+export interface PodsKeptAction {
+  readonly kind: 'pods-kept';
+  readonly node: string;
+  /** `namespace/name` of pods whose loss the user has allowed. */
+  readonly expected?: readonly string[];
+}
+
+const JUDGED_SECONDS = 30;
+const SHOWN = 20;
+
+const PODS =
+  'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} {{.metadata.namespace}}/{{.metadata.name}} {{.status.phase}} {{or .status.reason "-"}}{{"\\n"}}{{end}}{{end}}';
+
+/** Uses the kubelet's own credentials, because a worker has no others. */
+const list = (node: string): string =>
+  `command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 10), 'get', 'pods', '-A', `--field-selector=spec.nodeName=${node}`, '-o', PODS)}`;
+
+export const podsNotedKind: MeansKind<PodsNotedAction> = {
+  words: ({ node }) => `note the running pods of ${node}`,
+  details: () => ({}),
+  probes: () => [],
+  // The restart may be what repairs the node, so it goes on without an answer.
+  script: ({ node }) => ({ shell: `${list(node)} 2> /dev/null | awk '$3 == "Running"' > "$KW_IN/pods-before"`, inputs: [] }),
+};
+
+/**
+ * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the others as Failed with a reason. Pods without a token are
+ * judged at the same time as the others.
+ */
+function keptShell({ node, expected = [] }: PodsKeptAction): string {
+  return `if [ -s "$KW_IN/pods-before" ]; then
+${KUBELET_DATA_SHELL}
+are_judged() {
+  ${list(node)} > "$KW_IN/pods-listed" 2> /dev/null || return 1
+  awk 'NR == FNR { ran[$1]; next } $1 in ran' "$KW_IN/pods-before" "$KW_IN/pods-listed" > "$KW_IN/pods-now"
+  for uid in $(awk '$3 == "Running" { print $1 }' "$KW_IN/pods-now"); do
+    [ -z "$(find "$kw_kubelet_data/pods/$uid/volumes" -maxdepth 3 -path '*/kube-api-access-*/..data' ! -newer "$KW_IN/pods-before" 2> /dev/null)" ] || return 1
+  done
+}
+: > "$KW_IN/pods-now"
+kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
+awk -v allowed=${quote(` ${expected.join(' ')} `)} '$3 == "Failed" && $4 != "-" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
+if [ -s "$KW_IN/pods-lost" ]; then
+  printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. It keeps its new settings, and no further node follows:`)}
+  head -n ${SHOWN} "$KW_IN/pods-lost"
+  exit 1
+fi
+fi`;
+}
+
+export const podsKeptKind: MeansKind<PodsKeptAction> = {
+  words: ({ node }) => `check that the kubelet of ${node} has kept its pods`,
+  details: () => ({}),
+  probes: () => [],
+  script: (action) => ({ shell: keptShell(action), inputs: [] }),
+};

@@ -1,0 +1,12 @@
+const DECIMAL: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
+const BINARY = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
+const QUANTITY = /^\+?(\d+\.?\d*|\.\d+)(?:[eE]([-+]?\d+)|([numkMGTPE]?)|([KMGTPE]i))$/;
+
+/** A quantity of Kubernetes as the scheduler counts it, rounded up. 0 if it is not one. */
+export function amountOf(resource: string, quantity: unknown): number {
+  const [, digits, exponent, decimal = '', binary] = QUANTITY.exec(String(quantity)) ?? [];
+  if (digits === undefined) return 0;
+  // The exponent is part of the text, because 1.1 * 1000 is more than 1100.
+  const number = Number(`${digits}e${(exponent === undefined ? (DECIMAL[decimal] ?? 0) : Number(exponent)) + (resource === 'cpu' ? 3 : 0)}`);
+  return Math.ceil(binary === undefined ? number : number * 1024 ** (BINARY.indexOf(binary) + 1));
+}

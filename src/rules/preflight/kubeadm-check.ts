@@ -1,0 +1,70 @@
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
+import { hostOfNode } from '../../facts/observed.ts';
+import type { FailedCheck } from '../../facts/upgrade/kubeadm-checks.ts';
+import { takesSystemPods } from '../../model/system-pods.ts';
+import type { Verdict } from '../rule.ts';
+import { corefileChecks } from './evidence/corefile-checks.ts';
+import type { PreflightInput, UpgradeInput } from './preflight-input.ts';
+import { definePreflightRule } from './preflight-rule.ts';
+
+/** The checks of kubeadm that would stop the upgrade. It leaves out what the run repairs before. */
+export function failedKubeadmChecks(input: PreflightInput): readonly FailedCheck[] {
+  const { upgrade, snapshot, wide } = input;
+  if (upgrade === undefined || snapshot.cluster.state !== 'known') return [];
+  const cluster = snapshot.cluster.value;
+  const ofDns = wide.dns?.provider === 'none' || upgrade.coreDns === undefined ? [] : corefileChecks(cluster, upgrade.coreDns, wide.dns ?? {});
+  const all = [...ofDns, ...notReady(input, cluster), ...noPlaceForJob(cluster), ...reported(input, upgrade)];
+  // Every control plane reports a rejected Job.
+  return all.filter((each, index) => each.check !== 'CreateJob' || all.findIndex(({ check }) => check === each.check) === index);
+}
+
+/** Whether the run starts the kubelet or the runtime of this node. */
+function isStarted({ snapshot }: PreflightInput, node: string): boolean {
+  const host = hostOfNode(snapshot, node);
+  const units = host.state === 'known' ? host.value.units : {};
+  return units['kubelet.service']?.active === 'inactive' || (units[NODE_SERVICES.containerd]?.active ?? 'active') !== 'active';
+}
+
+function notReady(input: PreflightInput, { nodes }: ClusterFacts): readonly FailedCheck[] {
+  const seen = input.nodes.filter(({ name }) => hostOfNode(input.snapshot, name).state === 'known' && !isStarted(input, name));
+  const sick = seen.filter(({ name }) => nodes[name]?.isControlPlane === true && !nodes[name].isReady);
+  return sick.map(({ name }) => ({ check: 'ControlPlaneNodesReady', why: `${name} is not Ready` }));
+}
+
+/** kubeadm skips this check only if all nodes are cordoned. */
+function noPlaceForJob({ nodes }: ClusterFacts): readonly FailedCheck[] {
+  const open = Object.values(nodes).filter(({ isCordoned }) => isCordoned !== true);
+  if (open.length === 0 || open.some(({ taints }) => takesSystemPods(taints))) return [];
+  return [{ check: 'CreateJob', why: 'its pod tolerates only the taint of control planes, and every node has another taint or is cordoned' }];
+}
+
+function reported(input: PreflightInput, { facts }: UpgradeInput): readonly FailedCheck[] {
+  return Object.entries(facts).flatMap(([node, fact]) => {
+    const checks = fact.state === 'known' && fact.value.kubeadm?.state === 'known' ? fact.value.kubeadm.value : [];
+    const host = hostOfNode(input.snapshot, node);
+    // With cgroup v1, kubewright always lets kubeadm skip the check of the system.
+    const isIgnored = ({ check }: FailedCheck): boolean =>
+      check === 'SystemVerification' ? host.state === 'known' && host.value.platform.cgroup === 'v1' : check === 'ContainerRuntimeVersion' && isStarted(input, node);
+    return checks.filter((failed) => !isIgnored(failed)).map((failed) => (failed.check === 'CreateJob' ? failed : { ...failed, node }));
+  });
+}
+
+export const kubeadmCheck = definePreflightRule({
+  code: 'kubeadm-check',
+  severity: 'warning',
+  title: 'a check of kubeadm would stop the upgrade',
+  why: 'kubeadm runs its checks only in the turn of each node, after other changes',
+  fix: 'correct the cause, or continue with --allow, which tells kubeadm to ignore these checks. For a plugin of CoreDNS, read the release notes first. The Corefile stays as it is',
+  judge: (input) => {
+    const failed = failedKubeadmChecks(input);
+    const complaints = [...new Set(failed.map(({ node }) => node))].map((node): Verdict => ({
+      ...(node !== undefined && { node }),
+      evidence: failed.filter((each) => each.node === node).map(({ check, why }) => `${check}: ${why}`),
+    }));
+    const unseen = Object.entries(input.upgrade?.facts ?? {}).flatMap(([node, fact]): readonly Verdict[] =>
+      fact.state === 'known' && fact.value.kubeadm?.state === 'unknown' ? [{ node, what: 'the checks of kubeadm', why: fact.value.kubeadm.why }] : [],
+    );
+    return [...complaints, ...unseen];
+  },
+});

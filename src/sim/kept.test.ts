@@ -1,0 +1,134 @@
+import { describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
+import type { Action } from '../actions/action.ts';
+import { kindOf } from '../actions/kinds.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { KEPT_SETTINGS_NAME } from '../facts/kept-settings.ts';
+import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { foreignObjects } from '../model/foreign.ts';
+import { toHostId } from '../plan/plan.ts';
+import { planDeploy } from '../planners/deploy/plan-deploy.ts';
+import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { inputFor } from '../planners/testing/deploy-input.ts';
+import { withHost } from '../planners/testing/running.ts';
+import { applyOn, loadedOf, planOn, restoreOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
+import { SimWorld } from './sim-world.ts';
+import { backupOf } from './testing/backup-of.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const workers = [2, 3].map((number): NodeEntry => ({ name: `w-${number}`, address: `10.0.0.2${number}`, role: 'worker', labels: {}, taints: [] }));
+const entry: ClusterEntry = { ...plainEntry, nodes: [...plainEntry.nodes, ...workers] };
+const whole = clusterOf(entry);
+const deployed = new SimWorld(whole, new VirtualClock());
+await applyOn(deployed, loadedOf(whole));
+
+const running = (): SimWorld => copyWorld(deployed, whole);
+const changed = (change: Partial<ClusterEntry>) => loadedOf(clusterOf({ ...entry, ...change }));
+const withW1 = (change: Partial<NodeEntry>, rest: Partial<ClusterEntry> = {}) =>
+  changed({ ...rest, nodes: entry.nodes.map((node) => (node.name === 'w-1' ? { ...node, ...change } : node)) });
+const stepsOf = async (...given: Parameters<typeof planOn>) => (await planOn(...given)).plan.steps;
+const kindsOf = (step: { readonly actions: readonly { readonly action: Action }[] } | undefined) => step?.actions.map(({ action }) => action.kind);
+
+describe('settings of kubelets', () => {
+  const STATIC = { kubelet: { config: { cpuManagerPolicy: 'static', reservedSystemCPUs: '0' } } };
+
+  it('go to one worker first, whose step fails if it loses pods', async () => {
+    const steps = await stepsOf(running(), changed({ kubelet: { maxPods: 50 } }));
+    const [first, ...others] = steps.filter(({ id }) => /^w-\d\/kubelet$/.test(id));
+    expect(kindsOf(first)).toEqual(['pods-noted', 'kubelet-settings', 'pods-kept']);
+    expect(others.map(({ needs }) => needs)).toEqual([2, 3].map(() => [{ step: 'w-1/kubelet', when: 'succeeded' }]));
+  });
+
+  it('get a drain for another policy, and the state file goes while the kubelet is stopped', async () => {
+    const world = running();
+    const { planned, outcome } = await applyOn(world, withW1(STATIC));
+    const { steps } = planned.plan;
+    expect(steps.map(({ id }) => id)).toEqual(['w-1/prepare', 'w-1/drain-for-kubelet', 'w-1/kubelet', 'w-1/return-after-kubelet']);
+    expect(kindOf(steps[2]!.actions[1]!.action).script().shell).toMatch(/systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /);
+    expect(outcome?.failed).toEqual([]);
+    expect(await stepsOf(world, withW1(STATIC))).toEqual([]);
+    expect((await stepsOf(world, withW1({}))).map(({ id }) => id)).toContain('w-1/drain-for-kubelet');
+  });
+
+  it('get that drain before the upgrade of their node, which would start the new kubelet with the old state file', async () => {
+    const world = running();
+    world.until = 'w-3';
+    await applyOn(world, changed({ version: '1.36.77' }));
+    world.until = undefined;
+    const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
+    const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]?.action as Action<'kubelet-settings'>;
+    expect(settings.states).toEqual(['cpu_manager_state']);
+    expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);
+    expect(plan.texts[settings.content.text]).not.toContain('maxPods');
+    expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-1)).toBe('pods-kept');
+  });
+});
+
+describe('a component of a control plane', () => {
+  const path = manifestPath('kube-scheduler');
+
+  it('does not change while a copy of its manifest is next to it, and every plan names the copy', async () => {
+    const world = running();
+    world.machine('cp-2').write(`${path}.bak`, '{ apiVersion: v1, kind: Pod, metadata: { name: kube-scheduler } }');
+    await expect(planOn(world, changed({ scheduler: { extraArgs: { v: '2' } } }))).rejects.toMatchObject({ details: [expect.stringMatching(/cp-2.*kube-scheduler.yaml.bak/)] });
+    expect(await stepsOf(world, loadedOf(whole))).toEqual([]);
+    expect(world.said.join('\n')).toContain('is a second manifest of kube-scheduler');
+  });
+
+  it('is in the plan if its process has other flags than its manifest', async () => {
+    const { snapshot } = await planOn(running(), loadedOf(whole));
+    const stale = withHost(snapshot, 'cp-2', ({ processes }) => ({
+      processes: processes.map((each) => (each.name === 'kube-scheduler' ? { ...each, args: each.args.slice(0, -1) } : each)),
+    }));
+    expect(kindsOf(planDeploy(inputFor(whole, stale)).plan.steps.find(({ id }) => id === 'cp-2/kube-scheduler'))).toEqual(['component-running']);
+  });
+});
+
+it('a plugin that kubeadm does not know stops an upgrade before the first change, and kubeadm gets the exception', async () => {
+  const world = running();
+  const Corefile = `${world.cluster!.configMaps['kube-system/coredns']!['Corefile']}blocked.example:53 {\n    template ANY ANY {\n        rcode NXDOMAIN\n    }\n}\n`;
+  const ignores = async (version: string) => {
+    const { plan, consentsNeeded } = await planOn(world, changed({ version }));
+    return [consentsNeeded, Object.values(plan.texts).some((text) => text.includes('- CoreDNSUnsupportedPlugins'))];
+  };
+  expect(await ignores('1.37.2')).toEqual([[], false]);
+  world.cluster!.configMaps = { ...world.cluster!.configMaps, ...foreignObjects({ 'kube-system/coredns': { Corefile } }) };
+  expect(await ignores('1.36.77')).toEqual([[], false]);
+  expect(await ignores('1.37.2')).toEqual([['--allow kubeadm-check'], true]);
+  expect(world.said.join('\n')).toContain('CoreDNSUnsupportedPlugins: the Corefile has the plugin template');
+});
+
+describe('labels and taints that others have set', () => {
+  const dedicated = { key: 'dedicated', value: 'db', effect: 'PreferNoSchedule' };
+
+  it('come back after a rejoin, also in a later run, and the file has precedence', async () => {
+    const world = running();
+    const labels = { 'kubernetes.io/hostname': 'w-1', disk: 'ssd', rack: 'old', '$(hostile)': 'x' };
+    world.cluster!.put({ ...world.cluster!.nodes['w-1']!, labels, taints: [dedicated, { key: 'node.kubernetes.io/unreachable', value: '', effect: 'NoExecute' }] });
+    world.machines.set(toHostId('db-1'), world.machine('w-1'));
+    const steps = await stepsOf(world, withW1({ name: 'db-1', labels: { rack: 'new' } }));
+    expect(steps.slice(1).every(({ needs }) => needs.some(({ step }) => step === 'cluster/keep-labels'))).toBe(true);
+    expect(steps.find(({ id }) => id === 'db-1/labels-back')?.why).toBe('still to do: give db-1 back: label disk=ssd, taint dedicated=db:PreferNoSchedule');
+
+    const later = running();
+    later.cluster!.configMaps = {
+      ...later.cluster!.configMaps,
+      ...foreignObjects({ [KEPT_SETTINGS_NAME]: { 'w-1': JSON.stringify({ labels: { disk: 'ssd' }, taints: [dedicated] }) } }),
+    };
+    await applyOn(later, loadedOf(whole));
+    expect(later.cluster?.nodes['w-1']).toMatchObject({ labels: { disk: 'ssd' }, taints: [dedicated] });
+    expect(later.cluster?.configMaps[KEPT_SETTINGS_NAME]).toEqual({});
+  });
+
+  it('come back after a restore', async () => {
+    const restoringOf = backupOf(deployed, loadedOf(whole), new Map([['w-1', { labels: { disk: 'ssd' }, taints: [dedicated] }]]));
+    const world = new SimWorld(whole, new VirtualClock());
+    world.countOnFrom(deployed);
+    world.backup = running().cluster;
+    await restoreOn(restoringOf)(world, loadedOf(whole));
+    expect(world.cluster?.nodes['w-1']).toMatchObject({ labels: { disk: 'ssd' }, taints: [dedicated] });
+  });
+});
