@@ -96,6 +96,9 @@ import { swapOffKind } from './kinds/swap-off.ts';
 import { dataFolderKind } from './kinds/data-folder.ts';
 import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
 import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
+import { nodeCordonKind } from './kinds/node-cordon.ts';
+import { updatesDownloadedKind, updatesInstalledKind } from './kinds/os-packages.ts';
+import { kubeletBackKind, rebootKind, rebootsNotedKind } from './kinds/reboot.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -161,6 +164,7 @@ export const registry = {
   'kubeadm-reset': kubeadmResetKind,
   'kubeconfig-server': kubeconfigServerKind,
   'kubelet-addresses': kubeletAddressesKind,
+  'kubelet-back': kubeletBackKind,
   'kubelet-cas': kubeletCasKind,
   'kubelet-certificate': kubeletCertificateKind,
   'kubelet-client-certificate': kubeletClientCertificateKind,
@@ -176,6 +180,7 @@ export const registry = {
   'new-sa-key': newSaKeyKind,
   'network-cleared': networkClearedKind,
   'node-absent': nodeAbsentKind,
+  'node-cordon': nodeCordonKind,
   'node-drained': nodeDrainedKind,
   'node-out-of-service': nodeOutOfServiceKind,
   'node-reporting': nodeReportingKind,
@@ -196,6 +201,8 @@ export const registry = {
   program: programKind,
   'published-cas': publishedCasKind,
   'read-files': readFilesKind,
+  reboot: rebootKind,
+  'reboots-noted': rebootsNotedKind,
   'rolled-out': rolledOutKind,
   'runtime-restarted': runtimeRestartedKind,
   'sa-key-rotation-ended': saKeyRotationEndedKind,
@@ -222,6 +229,8 @@ export const registry = {
   'kubelet-version': kubeletVersionKind,
   unit: unitKind,
   'unit-absent': unitAbsentKind,
+  'updates-downloaded': updatesDownloadedKind,
+  'updates-installed': updatesInstalledKind,
   'workload-restarted': workloadRestartedKind,
   'workload-variables-absent': workloadVariablesAbsentKind,
 } satisfies Readonly<Record<string, MeansKind<never>>>;

@@ -41,6 +41,7 @@ import type * as AvailableReleases from './releases/available-releases.ts';
 import type * as ListReleases from './releases/list-releases.ts';
 import type * as Verify from './inspect/verify.ts';
 import type * as VerifyApplied from './deploy/verify-applied.ts';
+import type * as PlanMaintenance from './maintenance/plan-maintenance.ts';
 
 /** Loads the code of each verb when it is first needed, so that no command loads the code of another one. Tests pass fakes. */
 export interface Verbs {
@@ -71,6 +72,7 @@ export interface Verbs {
       Pick<typeof OpenAudit, 'openAuditHosts' | 'openAuditCluster'> &
       Pick<typeof RepairCluster, 'planClusterRepair'>
   >;
+  readonly maintenance: () => Promise<Pick<typeof PlanMaintenance, 'planNodeReboots' | 'planNodeCordons'>>;
   readonly reset: () => Promise<Pick<typeof PlanReset, 'planClusterReset'>>;
   readonly recover: () => Promise<Pick<typeof PlanRecovery, 'planClusterRecovery'>>;
   readonly defragment: () => Promise<Pick<typeof PlanEtcdDefragmentation, 'planEtcdDefragmentation'>>;

@@ -25,6 +25,7 @@ import { schemaCommand } from './deploy/schema-command.ts';
 import { statusCommand } from './inspect/status-command.ts';
 import { verifyCommand } from './inspect/verify-command.ts';
 import { versionsCommand } from './inspect/versions-command.ts';
+import { osCommands } from './maintenance/maintenance-commands.ts';
 
 export interface CliIdentity {
   readonly name: string;
@@ -45,6 +46,7 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
       plan: planCommand,
       apply: applyCommand,
       node: nodeCommands,
+      os: osCommands,
       status: statusCommand,
       verify: verifyCommand,
       versions: versionsCommand,

@@ -37,6 +37,7 @@ const node = z.strictObject({
   conditions: z.array(z.string()).readonly().describe('conditions that keep pods away, such as DiskPressure'),
   reached: z.boolean().describe('whether the machine itself answered'),
   slow: z.literal(true).optional().describe('the machine accepted the connection, but did not answer within the ten seconds of status'),
+  rebootFor: z.array(z.string()).readonly().optional().describe('packages and kernels that take effect only after a reboot; absent if the machine needs none'),
   components: z.array(component).readonly(),
   lastSnapshot: snapshot.optional().describe('the last good snapshot of etcd that this control plane took; absent if there is none'),
   lastUpload: upload.optional().describe('the last snapshot that this control plane has uploaded; absent if there is none'),

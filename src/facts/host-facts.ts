@@ -7,6 +7,7 @@ import type { PreflightFacts, LookedAt } from './preflight/preflight-facts.ts';
 import type { MachineState } from './machine/machine-state.ts';
 import type { RuntimeFile } from './machine/runtime-config.ts';
 import type { ManifestCopy } from './manifest-copies.ts';
+import type { RebootState } from './machine/reboot-state.ts';
 
 /** The state of a file. `later`: a step will write it, so its content is known only after that step. Its mode may be known before. */
 export type FileFact =
@@ -95,6 +96,8 @@ export interface HostFacts extends MachineFacts {
   readonly machine?: MachineState;
   /** Only if it was requested. */
   readonly runtime?: readonly RuntimeFile[];
+  /** Only if it was requested. */
+  readonly reboot?: RebootState;
   /** Only if it was requested. */
   readonly encryption?: EncryptionFacts;
   /** Only if it was requested. */

@@ -8,6 +8,8 @@ export type ProbeRequest =
   | { readonly probe: 'sysctl'; readonly name: string }
   /** Whether the kernel has this module, also if it is built in or has another name. */
   | { readonly probe: 'module'; readonly name: string }
+  /** Whether the machine needs a reboot, or has begun one (`machine/reboot-state.ts`). */
+  | { readonly probe: 'reboot' }
   /** The files of containerd's configuration (`machine/runtime-config.ts`). */
   | { readonly probe: 'runtime' }
   | { readonly probe: 'package'; readonly name: string }
@@ -37,6 +39,7 @@ export interface MergedProbes {
   readonly sysctls: readonly string[];
   readonly modules: readonly string[];
   readonly runtime: boolean;
+  readonly reboot: boolean;
   readonly packages: readonly string[];
   readonly certificates: readonly string[];
   readonly kubeconfigs: readonly string[];
@@ -57,6 +60,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     units: all('unit', (request) => request.unit),
     sysctls: all('sysctl', (request) => request.name),
     modules: all('module', (request) => request.name),
+    reboot: requests.some(({ probe }) => probe === 'reboot'),
     runtime: requests.some(({ probe }) => probe === 'runtime'),
     packages: all('package', (request) => request.name),
     certificates: all('certificate', (request) => request.path),

@@ -30,6 +30,7 @@ export const verbs: Verbs = {
   verify: () => import('../app/inspect/verify.ts'),
   verifyApplied: () => import('../app/deploy/verify-applied.ts'),
   audit: async () => ({ ...(await import('../app/audit/audit-cluster.ts')), ...(await import('../app/audit/open-audit.ts')), ...(await import('../app/audit/repair-cluster.ts')) }),
+  maintenance: () => import('../app/maintenance/plan-maintenance.ts'),
   reset: () => import('../app/reset/plan-cluster-reset.ts'),
   recover: () => import('../app/etcd/plan-recovery.ts'),
   defragment: () => import('../app/etcd/plan-etcd-defragmentation.ts'),

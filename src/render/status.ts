@@ -51,7 +51,15 @@ function nodesTable({ nodes, via }: StatusJson, paint: Paint): string {
   const rows = nodes.map((node) => [node.name, node.role, stateOf(node, via !== null), node.address ?? '', expiryOf(node)]);
   const returned = nodes.filter(({ inFile, reached }) => !inFile && reached);
   const advice = returned.map(({ name, address }) => `wipe the machine of ${name} with kubewright reset --node ${name}=${address ?? 'ADDRESS'}\n`);
-  return [renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint), ...advice].join('');
+  return [renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint), ...advice, ...rebootLines(nodes)].join('');
+}
+
+const SHOWN_REASONS = 4;
+
+function rebootLines(nodes: readonly StatusNodeJson[]): readonly string[] {
+  const reasons = [...new Set(nodes.flatMap(({ rebootFor = [] }) => rebootFor))];
+  const words = `${reasons.slice(0, SHOWN_REASONS).join(', ')}${reasons.length > SHOWN_REASONS ? ' and more' : ''}`;
+  return reasons.length === 0 ? [] : [`a reboot is due for ${words}. Next: kubewright node reboot --all --if-needed\n`];
 }
 
 /** Services that a node needs to run pods. The table of versions shows which others are stopped. */
@@ -65,6 +73,7 @@ function stateOf(status: StatusNodeJson, isApiSeen: boolean): string {
     node,
     ...(schedulable === false ? ['SchedulingDisabled'] : []),
     ...conditions,
+    ...(status.rebootFor === undefined ? [] : ['waits for a reboot']),
     ...(ready === null ? [] : causesOf(status)),
     ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
     ...(reached || !inFile ? [] : [slow === true ? 'machine slow' : 'machine unreachable']),

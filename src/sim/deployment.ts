@@ -34,6 +34,8 @@ import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
 import { PREVIEW, TRIAL } from '../app/flow/purpose.ts';
 import type { RunWatcher } from '../app/flow/run-and-verify.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
+import { planNodeCordons, planNodeReboots } from '../app/maintenance/plan-maintenance.ts';
+import type { CordonRequest, RebootRequest } from '../app/maintenance/plan-maintenance.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
@@ -217,6 +219,22 @@ export const defragOn: Command = (world, loaded, hooks) =>
     ({ fleet }) => world.clock.drive(planEtcdDefragmentation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })),
     hooks,
   );
+
+/** `kubewright node reboot --yes` or `kubewright os update --yes`. */
+export const rebootsOn =
+  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'>): Command =>
+  (world, loaded, hooks) => {
+    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL, deadlineMs: 300_000, clock: pollClockOf(world.clock) };
+    return carryOut(world, ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })), hooks);
+  };
+
+/** `kubewright node drain --yes` or `kubewright node uncordon --yes`. */
+export const cordonsOn =
+  (request: Pick<CordonRequest, 'choice' | 'want'>): Command =>
+  (world, loaded, hooks) => {
+    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL };
+    return carryOut(world, ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })), hooks);
+  };
 
 /** Runs the product's flow in one process, for a user who agrees to every plan. */
 async function carryOut(

@@ -36,6 +36,7 @@ import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect, Work } from './work.ts';
 import { systemEffects } from './system-effects.ts';
+import { rebootEffects } from './reboot-effects.ts';
 
 /** Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting. All other kinds do what they predict. */
 const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
@@ -51,6 +52,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   absent: ({ path }, { machine }) => machine.remove(path),
   'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
   ...systemEffects,
+  ...rebootEffects,
   ...caEffects,
   ...saKeyEffects,
   ...certificateEffects,

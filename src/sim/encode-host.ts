@@ -8,6 +8,7 @@ import { encodeRunName } from '../shell/run-name.ts';
 import { certificatePem } from './certificate-der.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR } from '../facts/machine/runtime-config.ts';
 import { CONTROL_PLANE_COMPONENTS, MANIFESTS_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { REBOOTING, REBOOT_WANTED } from '../facts/machine/reboot-state.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
@@ -74,6 +75,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     preflight: '',
     machine: '',
     runtime: runtimeConfig(facts),
+    reboot: rebootState(facts),
     etcddata: facts.hasEtcdData ? 'yes\n' : '',
     ledger,
     encryption: facts.encryption === undefined ? '' : printEncryption(facts.encryption),
@@ -87,6 +89,11 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
 function runtimeConfig({ files }: HostFacts): string {
   const dropIns = Object.keys(files).filter((path) => path.startsWith(`${DROP_INS_DIR}/`));
   return lines([CONTAINERD_CONFIG, ...dropIns.toSorted()].flatMap((path) => (files[path]?.type === 'file' ? [`#${path}`, files[path].text ?? ''] : [])));
+}
+
+function rebootState({ files }: HostFacts): string {
+  const wanted = files[REBOOT_WANTED];
+  return `${files[REBOOTING]?.type === 'file' ? '#rebooting\n' : ''}${wanted?.type === 'file' ? (wanted.text ?? '') : ''}`;
 }
 
 function only<T>(map: Readonly<Record<string, T>>, keys: readonly string[]): readonly (readonly [string, T])[] {

@@ -28,6 +28,8 @@ import type { SimMember } from './sim-cluster.ts';
 import { conditionsScript } from '../facts/workloads/conditions.ts';
 import { encodeWorkloads } from './encode-workloads.ts';
 import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
+import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
+import { updatesAnswer } from './reboot-effects.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -141,6 +143,7 @@ export class SimOperator {
     // The simulation has no workloads of users.
     if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;
     if (script === liveAddonsScript({})) return encodeLiveAddons();
+    if (script === UPDATES_SCRIPTS.apt) return updatesAnswer(machine);
     if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
     if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
     if (script.startsWith(conditionsScript([]))) return world.conditions();

@@ -24,7 +24,7 @@ const API_SERVER = `${PKI_DIR}/apiserver.crt`;
 
 /** An action that may happen only once, or must not happen at a wrong time. */
 export interface Deed {
-  readonly what: 'init' | 'join' | 'reset' | 'member added' | 'member removed' | 'node deleted';
+  readonly what: 'init' | 'join' | 'reset' | 'member added' | 'member removed' | 'node deleted' | 'reboot';
   readonly node: string;
 }
 

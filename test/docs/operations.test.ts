@@ -14,6 +14,7 @@ import { SimMachine } from '../../src/sim/sim-machine.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
 import { blocksUnder } from './documents.ts';
 import { simulatedVerbs } from './simulated-verbs.ts';
+import { MIRROR } from '../../src/sim/reboot-effects.ts';
 
 const FILE = `apiVersion: kubewright.dev/v1alpha1
 kind: Cluster
@@ -81,6 +82,12 @@ const situations: Readonly<Record<string, Situation>> = {
   'control-plane-down.md#work-with-a-control-plane-that-is-down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
   'settings.md#change-settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
   'repair.md#find-and-undo-manual-changes': { happens: (world) => world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`) },
+  'reboot.md#update-the-operating-system': {
+    happens: (world) => {
+      world.machine('w-1').write(MIRROR, 'curl 2');
+      world.machine('w-2').write(MIRROR, 'curl 2\nlibc6 2');
+    },
+  },
   'upgrade.md#upgrade-the-cluster': { file: FILE.replace('1.36.3', '1.37.2') },
 };
 

@@ -11,6 +11,7 @@ import { madeFor } from '../../src/sim/deployment.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import type { SimWorld } from '../../src/sim/sim-world.ts';
 import { NO_PACKING } from '../../src/artifacts/packed-artifacts.ts';
+import { planNodeCordons, planNodeReboots } from '../../src/app/maintenance/plan-maintenance.ts';
 
 /** The verbs of one command line, with a real cluster file and simulated machines. The checks after a run need pods, so they find nothing here. */
 export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
@@ -34,6 +35,10 @@ export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
     }),
     plan: async () => ({ planCluster: (loaded, context) => clock.drive(planWithArtifacts(loaded, madeFor, context)) }),
     reset: async () => ({ ...reset, planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)) }),
+    maintenance: async () => ({
+      planNodeReboots: (loaded, request) => clock.drive(planNodeReboots(loaded, request)),
+      planNodeCordons: (loaded, request) => clock.drive(planNodeCordons(loaded, request)),
+    }),
     apply: async () => ({
       applyCluster: (planned, context) => {
         world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));

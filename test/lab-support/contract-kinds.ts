@@ -11,6 +11,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'stock machines': ['firewall-rules', 'selinux', 'swap-off'],
   'settings of nodes': ['data-folder', 'runtime-restarted', 'sysctl-restored'],
   'charts and manifests': ['addon-begun', 'addon-object-absent', 'addon-objects', 'addon-ready', 'addon-recorded', 'helm-release', 'helm-release-absent', 'images-released'],
+  'reboots and updates': ['kubelet-back', 'node-cordon', 'reboot', 'reboots-noted', 'updates-downloaded', 'updates-installed'],
   'used machines': ['leftovers-cleared'],
   'removals and moves': [
     'connections-forgotten',

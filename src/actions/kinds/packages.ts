@@ -1,7 +1,6 @@
 import { packageKey } from '../../facts/keys.ts';
 import { command } from '../../shell/quote.ts';
-import { aptManager } from '../packages/apt.ts';
-import { dnfManager } from '../packages/dnf.ts';
+import { packageManagers as managers } from '../packages/package-managers.ts';
 import type { PackageManagerShell } from '../packages/package-manager.ts';
 import type { BlobRef, Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -19,8 +18,6 @@ export interface PackagesAction {
   /** An archive of the packages, as an apt repository of one folder. Without it, they come from the machine's own mirror. */
   readonly from?: BlobRef;
 }
-
-const managers: Readonly<Record<PackagesAction['manager'], PackageManagerShell>> = { apt: aptManager, dnf: dnfManager };
 
 function maskUnlessInstalled({ isInstalled }: PackageManagerShell, { package: name, unit }: PackagesAction['keepOff'][number]): string {
   return `${isInstalled(name)} || { ${command('kw_ledger', `/etc/systemd/system/${unit}`, 'masked')}; ${command('systemctl', 'mask', '-q', unit)}; }`;

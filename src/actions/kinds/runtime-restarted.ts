@@ -26,8 +26,9 @@ const SERVING_SECONDS = 20;
 
 const asUnit = ({ inputs }: RuntimeRestartedAction): UnitAction => ({ kind: 'unit', unit: UNIT, want: 'running', inputs, onChange: 'restart' });
 
-/** crictl may come later. A plugin that failed is listed with `error`, and one that is disabled is not listed. */
-const SERVES = `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | grep -Eq '^io\\.containerd\\.grpc\\.v1 +cri +[^ ]+ +ok'; }`;
+/** In `ctr plugins ls`, because crictl may come later. A plugin that failed is listed with `error`, and one that is disabled is not listed. */
+export const SERVING_LINE = String.raw`^io\.containerd\.grpc\.v1 +cri +[^ ]+ +ok`;
+const SERVES = `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | grep -Eq '${SERVING_LINE}'; }`;
 
 function putBack({ before }: RuntimeRestartedAction): string {
   if (before === undefined) return ':';

@@ -3,6 +3,7 @@ import { BLOB_DIR, STATE_DIR } from '../../shell/remote-paths.ts';
 import { OWN_WORDS } from '../../util/own-words.ts';
 import type { BlobRef } from '../kind.ts';
 import type { PackageManagerShell } from './package-manager.ts';
+import type { PackageUpdate } from '../../facts/machine/os-updates.ts';
 
 /** How long to wait for other installations, such as the one at the first boot. */
 const LOCK_SECONDS = 300;
@@ -58,8 +59,35 @@ function installFromMirror(names: readonly string[]): readonly string[] {
   return [APT, `${install} || { kw_apt dpkg --configure -a; kw_apt apt-get update -q || :; ${install}; }`];
 }
 
+const KEEP_FILES = ['--force-confdef', '--force-confold'];
+
+const updateCommand = (packages: readonly PackageUpdate[], ...options: readonly string[]): string =>
+  command(...INSTALL, '--no-remove', ...options, ...packages.map(({ name, to }) => `${name}=${to}`));
+
+/** apt-get install marks packages as wanted by a person, and autoremove would then keep old kernels forever. So the marks come back, also after a failure. */
+function update(packages: readonly PackageUpdate[]): readonly string[] {
+  const options = KEEP_FILES.flatMap((option) => ['-o', `Dpkg::Options::=${option}`]);
+  return [
+    SILENT,
+    APT,
+    `kw_apt ${command('dpkg', ...KEEP_FILES, '--configure', '-a')} || :`,
+    'apt-mark showmanual > "$KW_IN/manual"',
+    `ended=0; kw_apt ${updateCommand(packages, ...options)} || ended=$?`,
+    `${command('printf', '%s\\n', ...packages.map(({ name }) => name))} | grep -vxFf "$KW_IN/manual" | xargs -r apt-mark auto > /dev/null || :`,
+    'exit "$ended"',
+  ];
+}
+
 export const aptManager: PackageManagerShell = {
   isInstalled: (name) => `[ "$(${command('dpkg-query', '-W', '-f', '${db:Status-Status}', name)} 2>/dev/null)" = installed ]`,
   installCommand: (names) => command(...INSTALL, ...names),
   install: (names, from) => [SILENT, ...(from === undefined ? installFromMirror(names) : installFromArchive(names, from))],
+  // apt-get downloads nothing while an installation is interrupted.
+  download: (packages) => [
+    ...[SILENT, APT, 'kw_apt apt-get update -q || :'],
+    `[ -z "$(ls /var/lib/dpkg/updates)" ] || kw_apt ${command('dpkg', ...KEEP_FILES, '--configure', '-a')} || :`,
+    `kw_apt ${updateCommand(packages, '--download-only')}`,
+  ],
+  updateCommand,
+  update,
 };

@@ -1,4 +1,5 @@
 import type { BlobRef } from '../kind.ts';
+import type { PackageUpdate } from '../../facts/machine/os-updates.ts';
 
 /** The commands of one package manager, as shell. */
 export interface PackageManagerShell {
@@ -8,4 +9,10 @@ export interface PackageManagerShell {
   readonly installCommand: (names: readonly string[]) => string;
   /** Lines that install missing packages without questions, from the archive if there is one. */
   readonly install: (names: readonly string[], from: BlobRef | undefined) => readonly string[];
+  /** Lines that fetch exactly these versions, and install nothing. */
+  readonly download: (packages: readonly PackageUpdate[]) => readonly string[];
+  /** The command that installs exactly these versions, for people. */
+  readonly updateCommand: (packages: readonly PackageUpdate[]) => string;
+  /** Lines that install them without questions. Changed configuration files stay. */
+  readonly update: (packages: readonly PackageUpdate[]) => readonly string[];
 }

@@ -27,6 +27,7 @@ const taints = fc.uniqueArray(fc.record({ key: fc.constantFrom('dedicated', 'gpu
   selector: ({ key, effect }) => `${key}:${effect}`,
   maxLength: 3,
 });
+const updates = fc.record({ manager: fc.constantFrom('apt', 'dnf'), packages: fc.array(fc.record({ name: word, from: word, to: word }, { requiredKeys: ['name', 'to'] }), { minLength: 1, maxLength: 3 }) });
 const encryptionKeys = ['key-0a1b2c3d', 'key-4e5f6071'];
 const deadlineSeconds = fc.integer({ min: 1, max: 600 });
 const workload = fc.constantFrom('kube-system/Deployment/coredns', 'kube-flannel/DaemonSet/kube-flannel-ds');
@@ -342,6 +343,12 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   selinux: fc.record({ want: fc.constantFrom('labelled', 'permissive') }),
   'data-folder': fc.record({ path }),
   'runtime-restarted': fc.record({ inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) }, { requiredKeys: ['inputs'] }),
+  'kubelet-back': fc.record({ node }),
+  'node-cordon': fc.record({ node, isCordoned: fc.boolean() }),
+  reboot: fc.record({ bootId: word, isOptional: fc.constant(true as const) }, { requiredKeys: ['bootId'] }),
+  'reboots-noted': fc.record({ nodes: fc.array(fc.record({ node, bootId: word }, { requiredKeys: ['node'] }), { minLength: 1, maxLength: 3 }) }),
+  'updates-downloaded': updates,
+  'updates-installed': updates,
   'sysctl-restored': fc.record({ name: word }),
   'swap-off': fc.constant({}),
   sysctl: fc.record({ name: fc.constantFrom('net.ipv4.ip_forward', 'vm.overcommit'), value: word }),

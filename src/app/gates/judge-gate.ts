@@ -16,6 +16,7 @@ import type { Fleet } from '../look/observe-fleet.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';
+import { rebootedVerdict } from './rebooted-verdict.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({ open: false, why, details, mayOpen: true });
 
@@ -44,6 +45,8 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeConditions(gate.conditions, world, signal);
     case 'node-ready':
       return judgeReady(gate.node, world, signal);
+    case 'rebooted':
+      return judgeRebooted(gate, world.fleet, signal);
     case 'node-silent':
       return judgeSilent(gate.node, world, signal);
     case 'api-served-without':
@@ -70,6 +73,11 @@ async function judgeEncryption(gate: Extract<Gate, { gate: 'encryption-in-use' }
     return { node, facts };
   });
   return encryptionVerdict(await Promise.all(looks), gate.keys);
+}
+
+async function judgeRebooted(gate: Extract<Gate, { gate: 'rebooted' }>, fleet: Fleet, signal: AbortSignal): Promise<GateVerdict> {
+  const host = fleet.get(toHostId(gate.node));
+  return host === undefined ? closed(`${gate.node} is not in the fleet`) : rebootedVerdict(gate, await observeHost(host, [{ probe: 'reboot' }], signal));
 }
 
 async function judgeReady(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {

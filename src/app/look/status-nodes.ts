@@ -22,7 +22,7 @@ type Component = StatusNodeJson['components'][number];
 export function statusProbes(role: Role): readonly ProbeRequest[] {
   const manifests = role === 'worker' ? [] : CONTROL_PLANE_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const);
   const snapshots = role === 'worker' ? [] : [LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD].map((path) => ({ probe: 'file', path, text: true }) as const);
-  return [...manifests, ...snapshots, ...certificateExpiry.probes({ role }), { probe: 'package', name: PROXY_PACKAGE }];
+  return [...manifests, ...snapshots, ...certificateExpiry.probes({ role }), { probe: 'package', name: PROXY_PACKAGE }, { probe: 'reboot' }];
 }
 
 /** The nodes of the file in its order, then those that only the cluster has. */
@@ -43,6 +43,7 @@ function ofFile({ name, role, address }: ExpectedNode, node: NodeFact | undefine
     ...standingOf(node),
     reached: host !== undefined,
     ...(fact.state !== 'known' && fact.code === 'slow' && { slow: true }),
+    ...(host?.reboot !== undefined && host.reboot.reasons.length > 0 && { rebootFor: host.reboot.reasons }),
     components: [...(role === 'worker' || host === undefined ? [] : staticPods(host)), ...ofEveryNode(host, node)],
     ...lastSnapshotOf(host),
     ...uploadsOf(host),

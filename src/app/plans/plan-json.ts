@@ -69,6 +69,8 @@ function gateWords(gate: Gate): string {
       return gate.conditions.map(conditionWords).join('; ');
     case 'node-ready':
       return `the new node ${gate.node} is Ready`;
+    case 'rebooted':
+      return `the same machine answers as ${gate.node} with a new boot ID${gate.isOptional === true ? ', if it reboots' : ''}`;
     case 'node-silent':
       return `the cluster no longer hears from ${gate.node}`;
     case 'api-served-without':

@@ -9,6 +9,7 @@ import type { Placed } from '../flags/parse-placed.ts';
 import { parsePlaced } from '../flags/parse-placed.ts';
 import { proposeCheckCodes, proposeNodeNames } from '../completion/proposals.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
+import { maintenanceRoutes } from '../maintenance/maintenance-commands.ts';
 
 const applyFlags = {
   ...fileFlag,
@@ -111,12 +112,12 @@ const replace = buildCommand<ReplaceFlags, [string]>({
   }),
 });
 
-/** Each command edits the list of nodes in the cluster file and applies the file. */
-export const nodeCommands = buildRouteMap<'add' | 'remove' | 'replace' | 'move', CliContext>({
-  routes: { add, remove, replace, move },
+/** Each command of this file edits the list of nodes in the cluster file and applies the file. */
+export const nodeCommands = buildRouteMap<string, CliContext>({
+  routes: { add, remove, replace, move, ...maintenanceRoutes },
   docs: describeCommand({
-    brief: 'add, remove, replace and move nodes',
-    text: 'Changes nodes in the cluster file and in the cluster with one command.',
+    brief: 'add, remove, replace, move, reboot and drain nodes',
+    text: 'Changes nodes in the cluster file and in the cluster with one command. Reboots and drains leave the file as it is.',
     examples: ['kubewright node add w-4=10.0.0.24', 'kubewright node remove w-3'],
   }),
 });

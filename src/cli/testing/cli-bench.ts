@@ -47,6 +47,7 @@ const noVerbs: Verbs = {
   verify: unexpected('verify'),
   verifyApplied: unexpected('verifyApplied'),
   audit: unexpected('audit'),
+  maintenance: unexpected('maintenance'),
   reset: unexpected('reset'),
   recover: unexpected('recover'),
   defragment: unexpected('defragment'),

@@ -17,6 +17,7 @@ import { RUNTIME_CONFIG } from '../machine/runtime-config.ts';
 import { sysctlPath } from '../../model/node-system.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { OTHER_MANIFESTS_SHELL } from '../manifest-copies.ts';
+import { REBOOT_STATE } from '../machine/reboot-state.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -58,6 +59,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['othermanifests', OTHER_MANIFESTS_SHELL],
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
+    ['reboot', probes.reboot ? REBOOT_STATE : ':'],
     ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],
     ['machine', probes.machine ? MACHINE_STATE : ':'],
     ['encryption', probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE],

@@ -20,6 +20,7 @@ import { parseRunningMachine } from '../machine/running-machine.ts';
 import { parseMachineState } from '../machine/machine-state.ts';
 import { parseRuntimeConfig } from '../machine/runtime-config.ts';
 import { parseManifestCopies } from '../manifest-copies.ts';
+import { parseRebootState } from '../machine/reboot-state.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
@@ -54,6 +55,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     ...(manifestCopies.length > 0 && { manifestCopies }),
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
+    ...(probes.reboot && { reboot: parseRebootState(sections.get('reboot') ?? '') }),
     ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
     ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),

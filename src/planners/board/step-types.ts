@@ -19,6 +19,8 @@ export type Gate =
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
   /** The user's objects have the states that `spec.rollout.conditions` names. */
   | { readonly gate: 'conditions-hold'; readonly conditions: readonly RolloutCondition[]; readonly deadlineMs: number }
+  /** The same machine answers with another boot ID. `isOptional`: or it needs no reboot and has begun none. */
+  | { readonly gate: 'rebooted'; readonly node: string; readonly bootId: string; readonly machineId: string; readonly isOptional?: true; readonly deadlineMs: number }
   /** This new node is Ready. */
   | { readonly gate: 'node-ready'; readonly node: string; readonly deadlineMs: number }
   /** The node has its own identity everywhere. */

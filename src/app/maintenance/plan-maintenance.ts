@@ -1,0 +1,103 @@
+import { AppError } from '../../errors/app-error.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { DeployPlan } from '../../planners/board/step-types.ts';
+import type { NodeWork } from '../../planners/maintenance/node-turn.ts';
+import { planDrains, planUncordons } from '../../planners/maintenance/plan-cordons.ts';
+import { planReboots } from '../../planners/maintenance/plan-reboots.ts';
+import type { RebootsInput } from '../../planners/maintenance/plan-reboots.ts';
+import { count } from '../../util/count.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { checkConsentedNodes, checkConsents } from '../consents/check-consents.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import { checkWellFormed, toJson } from '../plans/plan-json.ts';
+import { runnableFor } from '../plans/runnable-plan.ts';
+import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
+import { judgeWorkloads } from '../workloads/judge-workloads.ts';
+import type { NodeChoice } from './choose-nodes.ts';
+import { chooseNodes } from './choose-nodes.ts';
+import { DEAD_PACKAGE_SOURCE, listOsUpdates } from './list-os-updates.ts';
+import type { RebootContext } from './look-for-maintenance.ts';
+import { lookAfterReboots, lookForMaintenance, withOnly } from './look-for-maintenance.ts';
+
+export interface PlannedMaintenance extends RunnablePlan {
+  /** Lines for people, before the question. */
+  readonly notes: readonly string[];
+}
+
+export interface RebootRequest extends RebootContext, Pick<RebootsInput, 'reboots'> {
+  readonly choice: NodeChoice;
+  /** Whether the packages of the distribution are updated first. */
+  readonly updates: boolean;
+}
+
+/** Plans `node reboot` and `os update`. Changes nothing. Throws `refused` if etcd cannot spare a chosen control plane. */
+export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequest): Promise<PlannedMaintenance> {
+  const { cluster, desired } = loaded;
+  const { reboots, deadlineMs } = request;
+  const chosen = checkedChoice(loaded, request.choice, request);
+  const context = withOnly(cluster, chosen, request);
+  const snapshot = await lookAfterReboots(cluster, chosen, context);
+  const updates = request.updates ? { updates: await listOsUpdates(chosen, snapshot, context) } : {};
+  const { plan, skipped, work, rebooted, refused, risks } = planReboots({ cluster, desired, snapshot, chosen: new Set(chosen), reboots, ...updates, deadlineMs, nowMs: Date.now() });
+  if (refused.length > 0)
+    throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
+      details: refused.map(({ where, why }) => `${where}: ${why}`),
+      hint: 'kubewright status shows the members. To go on with the workers, name them or their pools',
+    });
+  if (rebooted.length > 0) context.onProgress(`continuing an earlier run, which has rebooted ${nameRanges(rebooted)}`);
+  const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  const stops = controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined ? ['the API does not answer while the only control plane reboots'] : [];
+  return { ...(await runnable(loaded, snapshot, plan, context)), refused: skipped, notes: [...summaryOf(work), ...risks, ...stops] };
+}
+
+/** One line for nodes with the same work. */
+function summaryOf(work: ReadonlyMap<string, NodeWork>): readonly string[] {
+  const groups = new Map<string, string[]>();
+  for (const [node, { updates, reboot }] of work) {
+    if (updates === undefined) continue;
+    const then = reboot === undefined ? 'no reboot' : reboot === 'if asked' ? 'a reboot if the system asks for it' : 'a reboot';
+    const words = `${count(updates.packages.length, 'package')}, and ${then}`;
+    groups.set(words, [...(groups.get(words) ?? []), node]);
+  }
+  return [...groups].map(([words, nodes]) => `${nameRanges(nodes)}: ${words}`);
+}
+
+export interface CordonRequest extends SettleContext {
+  readonly choice: NodeChoice;
+  readonly want: 'drained' | 'uncordoned';
+}
+
+/** Plans `node drain` and `node uncordon`. They need only the API, so the machines of the nodes may be off. */
+export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequest): Promise<PlannedMaintenance> {
+  const { cluster, desired } = loaded;
+  const chosen = checkedChoice(loaded, request.choice, request);
+  const context = withOnly(cluster, [], request);
+  const snapshot = await lookForMaintenance(cluster, context);
+  const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
+  const absent = chosen.filter((name) => !(name in registered));
+  if (absent.length > 0) throw new AppError('refused', `the cluster has no node ${nameRanges(absent)}; nothing was changed`, { hint: 'name only nodes that have joined' });
+  const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes: chosen });
+  return { ...(await runnable(loaded, snapshot, plan, context)), notes: [] };
+}
+
+/** Throws `usage` before any machine is asked. */
+function checkedChoice({ cluster }: LoadedCluster, choice: NodeChoice, { purpose }: SettleContext): readonly string[] {
+  if (purpose.kind === 'run') {
+    checkConsents(cluster, { allowed: purpose.consents.allowed.filter(({ code }) => code !== DEAD_PACKAGE_SOURCE) });
+    checkConsentedNodes(cluster, purpose.consents.allowed);
+  }
+  return chooseNodes(cluster, choice);
+}
+
+async function runnable({ cluster }: LoadedCluster, snapshot: Snapshot, drafted: DeployPlan, context: SettleContext): Promise<RunnablePlan> {
+  const { fleet, purpose, signal, onProgress } = context;
+  checkWellFormed(drafted);
+  const { plan, workloads, allow } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
+  if (allow.length > 0) onProgress(`a run needs ${allow.join(' ')}`);
+  const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
+  if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
+  const json = { ...toJson(cluster.wide.name, plan), ...(workloads !== undefined && { workloads }), allow: allow.map((flag) => flag.replace('--allow ', '')) };
+  return { ...runnableFor(cluster, snapshot), fleet, plan, json, refused: [], snapshot, artifacts: new Map() };
+}

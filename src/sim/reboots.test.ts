@@ -1,0 +1,142 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { NodeChoice } from '../app/maintenance/choose-nodes.ts';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { REBOOT_WANTED } from '../facts/machine/reboot-state.ts';
+import { loadCluster } from '../spec/load-cluster.ts';
+import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
+import type { AttemptEnd, Command, Hooks } from './deployment.ts';
+import { applyOn, cordonsOn, loadedOf, planOn, rebootsOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
+import { MIRROR } from './reboot-effects.ts';
+import { SimWorld } from './sim-world.ts';
+
+const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
+const text = clusterText({
+  spec: 'pools: { fast: { role: worker } }',
+  nodes: [...[1, 2, 3].map((number) => controlPlane(number)), '{ name: w-1, address: 10.0.0.21, role: worker }', '{ name: w-2, address: 10.0.0.22, pool: fast }'],
+});
+const result = loadCluster(text, 'cluster.yaml', loadOptions);
+if (!result.ok) throw new Error(JSON.stringify(result.problems));
+const loaded = loadedOf(result.cluster);
+
+const ALL: NodeChoice = { names: [], pools: [], isAll: true };
+const named = (...names: readonly string[]): NodeChoice => ({ names, pools: [], isAll: false });
+const rebootAll = rebootsOn({ choice: ALL, reboots: 'always', updates: false });
+const osUpdate = rebootsOn({ choice: ALL, reboots: 'needed', updates: true });
+
+let deployed: SimWorld;
+beforeAll(async () => {
+  deployed = new SimWorld(loaded.cluster, new VirtualClock());
+  await applyOn(deployed, loaded);
+});
+
+/** A running cluster. The mirror of each node offers these packages. */
+function running(offered = ''): SimWorld {
+  const world = copyWorld(deployed, loaded.cluster);
+  for (const machine of world.machines.values()) machine.write(MIRROR, offered);
+  return world;
+}
+
+const rebootsIn = ({ deeds }: SimWorld): readonly string[] => deeds.flatMap(({ what, node }) => (what === 'reboot' ? [node] : []));
+const cordonedIn = ({ cluster }: SimWorld): readonly string[] => NODES.filter((name) => cluster?.nodes[name]?.isCordoned === true);
+const failuresOf = ({ outcome }: AttemptEnd): readonly string[] | undefined => outcome?.failed.map(({ step, error }) => `${step}: ${error.message}`);
+
+/** Kills the run when this step has ended or waits. */
+const killedAt = (step: string, type: string): Hooks => ({
+  onRecord: ({ records, operator }) => {
+    const last = records.at(-1);
+    if (last?.type === type && 'step' in last && last.step === step) operator.kill();
+  },
+});
+
+async function expectWhole(world: SimWorld, end: AttemptEnd): Promise<void> {
+  expect(failuresOf(end)).toEqual([]);
+  expect({ violations: world.violations, cordoned: cordonedIn(world) }).toEqual({ violations: [], cordoned: [] });
+  expect(JSON.stringify(world.cluster?.nodes)).not.toMatch(/kubewright.dev\/(reboot|drained)/);
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+}
+
+describe.each<readonly [string, Command]>([
+  ['node reboot --all', rebootAll],
+  ['os update', osUpdate],
+])('%s', (_name, command) => {
+  const offering = (): SimWorld => running('libc6 2');
+
+  it('reboots each node once, the control planes first', async () => {
+    const world = offering();
+    await expectWhole(world, await command(world, loaded));
+    expect(rebootsIn(world)).toEqual(NODES);
+  });
+
+  it.each([
+    ['cp-2/reboot', 'step.finished', 0],
+    ['cp-2/reboot', 'step.finished', 10_000],
+    ['w-1/reboot', 'step.started', 0],
+    ['w-1/prove-return', 'step.started', 0],
+  ])('continues after a kill at %s, %s, %d ms later', async (step, type, pauseMs) => {
+    const world = offering();
+    expect((await command(world, loaded, killedAt(step, type))).outcome).toBeUndefined();
+    await world.clock.drive(world.clock.sleep(pauseMs, new AbortController().signal));
+    expect(world.machine('cp-2').isUp).toBe(pauseMs === 0);
+    await expectWhole(world, await command(world, loaded));
+    expect(rebootsIn(world)).toEqual(NODES);
+  });
+
+  it('stops at a node that does not return, with its name, until it is back', async () => {
+    const world = offering();
+    world.dead = ['cp-2'];
+    expect(failuresOf(await command(world, loaded))).toEqual([expect.stringMatching(/^cp-2\/await-return: cp-2 has not come back from its reboot/)]);
+    await expect(command(world, loaded)).rejects.toMatchObject({ code: 'host-unreachable', message: expect.stringContaining('cp-2 has not come back') });
+    await expect(rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded)).rejects.toMatchObject({ code: 'refused' });
+    expect(rebootsIn(world)).toEqual(['cp-1', 'cp-2']);
+    world.dead = [];
+    world.machine('cp-2').boot();
+    await expectWhole(world, await command(world, loaded));
+    expect(rebootsIn(world)).toEqual(NODES);
+  });
+});
+
+it('reboots after an update only where the system asks for it', async () => {
+  const world = running();
+  world.machine('cp-1').write(MIRROR, 'curl 2');
+  world.machine('w-1').write(MIRROR, 'curl 2\ndriver 2 asks');
+  world.machine('w-2').write(REBOOT_WANTED, 'libc6\n');
+  await expectWhole(world, await osUpdate(world, loaded));
+  expect(rebootsIn(world)).toEqual(['w-1', 'w-2']);
+  expect(world.machine('cp-1').facts.packages['curl']).toBe('2');
+  expect((await osUpdate(world, loaded)).planned.plan.steps).toEqual([]);
+});
+
+it('leaves reboots for later, and then does only those that are needed', async () => {
+  const world = running();
+  world.machine('w-2').write(MIRROR, 'linux-image-amd64 2');
+  await expectWhole(world, await rebootsOn({ choice: ALL, reboots: 'never', updates: true })(world, loaded));
+  expect(rebootsIn(world)).toEqual([]);
+  await expectWhole(world, await rebootsOn({ choice: ALL, reboots: 'needed', updates: false })(world, loaded));
+  expect(rebootsIn(world)).toEqual(['w-2']);
+});
+
+it('leaves out a worker that was down before, and says so in its exit code', async () => {
+  const world = running();
+  world.machine('w-1').cut();
+  const { outcome, planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(world, loaded);
+  expect([outcome?.exitCode, planned.refused.map(({ id }) => id), rebootsIn(world)]).toEqual([4, ['w-1/reboot'], ['w-2']]);
+});
+
+it('keeps drained nodes cordoned through apply and a reboot, until they are uncordoned', async () => {
+  const world = running();
+  expect(failuresOf(await cordonsOn({ choice: { names: ['w-1'], pools: ['fast'], isAll: false }, want: 'drained' })(world, loaded))).toEqual([]);
+  await applyOn(world, loaded);
+  await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded);
+  expect(cordonedIn(world)).toEqual(['w-1', 'w-2']);
+  await expectWhole(world, await cordonsOn({ choice: ALL, want: 'uncordoned' })(world, loaded));
+});
+
+it.each<readonly [NodeChoice, string]>([
+  [named(), 'names no node'],
+  [{ ...named('w-1'), isAll: true }, 'also names some'],
+  [named('w1'), 'no node "w1"'],
+  [{ ...named(), pools: ['slow'] }, 'no node in the pool "slow"'],
+])('rejects the choice %j', (choice, message) =>
+  expect(cordonsOn({ choice, want: 'drained' })(running(), loaded)).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining(message) }),
+);
