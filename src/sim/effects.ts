@@ -53,6 +53,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
   ...systemEffects,
   ...rebootEffects,
+  'reboots-noted': changeCluster,
   ...caEffects,
   ...saKeyEffects,
   ...certificateEffects,

@@ -40,7 +40,14 @@ async function startWith(name: string, { nodes, wide }: Cluster, more: Readonly<
     [CONTAINERD_CONFIG]: main!.text,
     [`${DROP_INS_DIR}/00-test.toml`]: apart,
     [OWN_DROP_IN]: systemOf(nodes[0]!).containerdConfig ?? 'version = 3\n',
-    ...Object.fromEntries(wide.registries.map((each) => [registryPath(each.name), hostsToml(each, wide).filter((part) => typeof part === 'string').join('')])),
+    ...Object.fromEntries(
+      wide.registries.map((each) => [
+        registryPath(each.name),
+        hostsToml(each, wide)
+          .filter((part) => typeof part === 'string')
+          .join(''),
+      ]),
+    ),
     ...Object.fromEntries(wide.registries.map((each) => [registryCaPath(each.name), each.ca ?? ''])),
     ...more,
   };
@@ -55,7 +62,8 @@ async function startWith(name: string, { nodes, wide }: Cluster, more: Readonly<
   const plugins = async (): Promise<string | undefined> => (await runProgram(artifacts.get('ctr')!.path, ['-a', socket, 'plugins', 'ls'], { expect: 'any' })).stdout || undefined;
   return {
     isServing: new RegExp(SERVING_LINE, 'm').test(await pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 })),
-    crictl: (...words: readonly string[]) => runProgram(artifacts.get('crictl')!.path, ['-t', '30s', '-r', `unix://${socket}`, '-i', `unix://${socket}`, ...words], { expect: 'any' }),
+    crictl: (...words: readonly string[]) =>
+      runProgram(artifacts.get('crictl')!.path, ['-t', '30s', '-r', `unix://${socket}`, '-i', `unix://${socket}`, ...words], { expect: 'any' }),
   };
 }
 
@@ -88,7 +96,10 @@ it('containerd trusts a private CA for its registry, also as a mirror, and for n
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert, ...subject], { stdio: 'ignore' });
   const asked = new Set<string>();
   const listen = async (): Promise<string> => {
-    const server = createServer({ key: readFileSync(key), cert: readFileSync(cert) }, ({ url = '' }, response) => void (asked.add(url.split('/')[2] ?? ''), response.writeHead(404).end()));
+    const server = createServer(
+      { key: readFileSync(key), cert: readFileSync(cert) },
+      ({ url = '' }, response) => void (asked.add(url.split('/')[2] ?? ''), response.writeHead(404).end()),
+    );
     onTestFinished(() => void server.close().closeAllConnections());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;

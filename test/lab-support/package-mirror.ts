@@ -30,6 +30,7 @@ export async function startMirror(scratch: string, address: string): Promise<Pac
     const [folder, name] = [join(scratch, 'package'), `driver-${version}.deb`];
     mkdirSync(join(folder, 'DEBIAN'), { recursive: true, mode: 0o755 });
     writeFileSync(join(folder, 'DEBIAN/control'), control);
+    writeFileSync(join(folder, MIRRORED_PACKAGE), version);
     writeFileSync(join(folder, 'DEBIAN/postinst'), '#!/bin/sh\n[ -z "$2" ] || touch /run/reboot-required\n', { mode: 0o755 });
     execFileSync('dpkg-deb', ['--build', '--root-owner-group', folder, join(scratch, name)], { stdio: 'ignore' });
     const bytes = readFileSync(join(scratch, name));

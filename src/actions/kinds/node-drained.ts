@@ -36,8 +36,14 @@ export function withDrained(view: View, node: string, closed: (now: NodeFact) =>
     if (now === undefined) return {};
     const moved = Object.entries(workloads).map(([name, fact]) => [name, !isDrained(now) && fact.podNodes.includes(node) ? { ...fact, isRolledOut: false } : fact] as const);
     const annotations = isDrained(now) ? now.annotations : { ...now.annotations, [DRAINED_ANNOTATION]: 'true' };
-    return { nodes: { ...nodes, [node]: { ...now, ...closed(now), annotations } }, workloads: Object.fromEntries(moved) };
+    return { nodes: { ...nodes, [node]: { ...now, annotations, ...closed(now) } }, workloads: Object.fromEntries(moved) };
   });
+}
+
+/** The mark shows whether a later step may uncordon the node. */
+function annotationsAfter({ stays }: NodeDrainedAction, { annotations, isCordoned }: NodeFact): NodeFact['annotations'] {
+  const { [DRAINED_ANNOTATION]: mark = 'cordoned-before', ...others } = annotations;
+  return stays === true ? others : { ...others, [DRAINED_ANNOTATION]: isCordoned === true && mark === 'cordoned-before' ? mark : 'true' };
 }
 
 const TIMED_OUT = { stop: '', delete: ', and then delete those that stay', leave: ', as far as they can' } as const;
@@ -77,5 +83,5 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   }),
   script: (action) => ({ shell: drainShell(action), inputs: [] }),
   startsPods: true,
-  predict: ({ node }, view) => withDrained(view, node, () => ({ isCordoned: true })),
+  predict: (action, view) => withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
 };

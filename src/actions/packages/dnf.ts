@@ -22,5 +22,8 @@ export const dnfManager: PackageManagerShell = {
   download: (packages) => [updateCommand(packages, '--downloadonly')],
   updateCommand,
   // dnf succeeds if it finds only some of them.
-  update: (packages) => [updateCommand(packages, '--setopt=metadata_expire=-1'), `${command('rpm', '-q', ...packages.map(exact))} > "$KW_IN/found" || { grep 'not installed' "$KW_IN/found"; exit 1; }`],
+  update: (packages) => [
+    updateCommand(packages, '--setopt=metadata_expire=-1'),
+    `${command('rpm', '-q', ...packages.map(exact))} > "$KW_IN/found" || { grep 'not installed' "$KW_IN/found"; exit 1; }`,
+  ],
 };

@@ -27,7 +27,10 @@ const taints = fc.uniqueArray(fc.record({ key: fc.constantFrom('dedicated', 'gpu
   selector: ({ key, effect }) => `${key}:${effect}`,
   maxLength: 3,
 });
-const updates = fc.record({ manager: fc.constantFrom('apt', 'dnf'), packages: fc.array(fc.record({ name: word, from: word, to: word }, { requiredKeys: ['name', 'to'] }), { minLength: 1, maxLength: 3 }) });
+const updates = fc.record({
+  manager: fc.constantFrom('apt', 'dnf'),
+  packages: fc.array(fc.record({ name: word, from: word, to: word }, { requiredKeys: ['name', 'to'] }), { minLength: 1, maxLength: 3 }),
+});
 const encryptionKeys = ['key-0a1b2c3d', 'key-4e5f6071'];
 const deadlineSeconds = fc.integer({ min: 1, max: 600 });
 const workload = fc.constantFrom('kube-system/Deployment/coredns', 'kube-flannel/DaemonSet/kube-flannel-ds');

@@ -66,9 +66,11 @@ async function awaitMachine(name: string, { fleet, signal, deadlineMs, clock }: 
     why = facts.state === 'known' ? 'it is still shutting down' : facts.why;
     return facts.state === 'known' && facts.value.reboot?.isRebooting !== true ? true : undefined;
   };
-  await pollUntil(isBack, { what: `${name} to come back`, deadlineMs: scaled(deadlineMs), everyMs: EVERY_MS, signal, ...(clock !== undefined && { clock }) }).catch((cause: unknown) => {
-    if (!(cause instanceof AppError) || cause.code !== 'gate-closed') throw cause;
-    const hint = `look at its console. To continue without it, name the other nodes, or run kubewright node remove --dead ${name}`;
-    throw new AppError('host-unreachable', `${name} has not come back from its reboot; nothing was changed`, { details: [why], hint, retry: 'safe', cause });
-  });
+  await pollUntil(isBack, { what: `${name} to come back`, deadlineMs: scaled(deadlineMs), everyMs: EVERY_MS, signal, ...(clock !== undefined && { clock }) }).catch(
+    (cause: unknown) => {
+      if (!(cause instanceof AppError) || cause.code !== 'gate-closed') throw cause;
+      const hint = `look at its console. To continue without it, name the other nodes, or run kubewright node remove --dead ${name}`;
+      throw new AppError('host-unreachable', `${name} has not come back from its reboot; nothing was changed`, { details: [why], hint, retry: 'safe', cause });
+    },
+  );
 }

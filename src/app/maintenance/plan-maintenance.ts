@@ -40,7 +40,16 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   const context = withOnly(cluster, chosen, request);
   const snapshot = await lookAfterReboots(cluster, chosen, context);
   const updates = request.updates ? { updates: await listOsUpdates(chosen, snapshot, context) } : {};
-  const { plan, skipped, work, rebooted, refused, risks } = planReboots({ cluster, desired, snapshot, chosen: new Set(chosen), reboots, ...updates, deadlineMs, nowMs: Date.now() });
+  const { plan, skipped, work, rebooted, refused, risks } = planReboots({
+    cluster,
+    desired,
+    snapshot,
+    chosen: new Set(chosen),
+    reboots,
+    ...updates,
+    deadlineMs,
+    nowMs: Date.now(),
+  });
   if (refused.length > 0)
     throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
       details: refused.map(({ where, why }) => `${where}: ${why}`),

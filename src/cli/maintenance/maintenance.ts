@@ -47,7 +47,12 @@ export async function update(this: CliContext, flags: UpdateFlags, ...names: rea
   const command = `os update${choiceWords(flags, names)}${flags.reboot ? '' : ' --no-reboot'}`;
   const next = flags.reboot ? [] : [`kubewright node reboot --all --if-needed${fileWords(flags.file)} reboots the nodes that wait for it`];
   const choice = choiceOf({ ...flags, all: names.length === 0 && flags.pool === undefined }, names);
-  await takeTurns(this, flags, { command, goal: 'the nodes have the newest packages of their mirrors', next }, { choice, reboots: flags.reboot ? 'needed' : 'never', updates: true });
+  await takeTurns(
+    this,
+    flags,
+    { command, goal: 'the nodes have the newest packages of their mirrors', next },
+    { choice, reboots: flags.reboot ? 'needed' : 'never', updates: true },
+  );
 }
 
 function takeTurns(

@@ -24,7 +24,12 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
     const conditions = conditionsDraft(wide, `${node}/conditions-for-drain`, node);
     if (conditions !== undefined) turns.addMeans(conditions);
     const later = index === 0 ? nodes.slice(1) : [];
-    turns.add({ id: `${node}/cordon-others`, title: 'cordon the other nodes', on: ANY, actions: later.map((other) => goal({ kind: 'node-cordon', node: other, isCordoned: true })) });
+    turns.add({
+      id: `${node}/cordon-others`,
+      title: 'cordon the other nodes',
+      on: ANY,
+      actions: later.map((other) => goal({ kind: 'node-cordon', node: other, isCordoned: true })),
+    });
     turns.add(drainDraft(wide, { id: `${node}/drain`, node, stays: true }));
   }
   return board.plan(desired);
