@@ -21,7 +21,8 @@ describe('help', () => {
         kubewright explain KEY
         kubewright plan
         kubewright apply
-        kubewright node add|remove|replace|move ...
+        kubewright node add|remove|replace|move|reboot|drain|uncordon ...
+        kubewright os update ...
         kubewright status
         kubewright verify
         kubewright versions
@@ -61,7 +62,8 @@ describe('help', () => {
         explain     describe a key of the cluster file, and show its value
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
-        node        add, remove, replace and move nodes
+        node        add, remove, replace, move, reboot and drain nodes
+        os          maintain the operating system of the nodes
         status      show the current state of the cluster
         verify      check the running cluster against the cluster file
         versions    list the releases of Kubernetes, and what the cluster runs

@@ -116,6 +116,13 @@ it('leaves reboots for later, and then does only those that are needed', async (
   expect(rebootsIn(world)).toEqual(['w-2']);
 });
 
+it('goes no further while the package manager of a drained node is broken', async () => {
+  const world = running('curl 2');
+  await osUpdate(world, loaded, killedAt('cp-1/update-os', 'step.started'));
+  world.machine('cp-1').write(MIRROR, '--broken 2');
+  await expect(osUpdate(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('has drained cp-1') });
+});
+
 it('leaves out a worker that was down before, and says so in its exit code', async () => {
   const world = running();
   world.machine('w-1').cut();

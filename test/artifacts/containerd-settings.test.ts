@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -90,7 +90,7 @@ it('containerd merges the main file, the settings of the cluster file and a drop
 it('containerd starts with a default runtime that does not exist, and the check notices that it does not serve', async () =>
   expect((await startWith('broken', clusterWith('containerd: { defaultRuntime: missing }'))).isServing).toBe(false));
 
-it('containerd trusts a private CA for its registry, also as a mirror, and for no other', async () => {
+it('containerd trusts a private CA for its own host, and for no other', async () => {
   const [key, cert] = [join(scratch, 'key.pem'), join(scratch, 'cert.pem')];
   const subject = ['-subj', '/CN=registry', '-addext', 'subjectAltName=IP:127.0.0.1'];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert, ...subject], { stdio: 'ignore' });
@@ -105,8 +105,11 @@ it('containerd trusts a private CA for its registry, also as a mirror, and for n
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   };
   const [trusted, other] = [await listen(), await listen()];
-  const registries = { [trusted]: { ca: readFileSync(cert, 'utf8') }, [other]: {}, '127.0.0.1:1': { mirrors: [`https://${trusted}`] } };
+  // containerd checks no certificate of a registry on loopback, but it checks those of mirrors.
+  const registries = { [trusted]: { ca: readFileSync(cert, 'utf8') }, '127.0.0.1:1': { mirrors: [`https://${trusted}`] }, '127.0.0.1:2': { mirrors: [`https://${other}`] } };
   const { crictl } = await startWith('ca', clusterWith(`registries: ${JSON.stringify(registries)}`));
-  for (const image of [`${trusted}/direct`, '127.0.0.1:1/mirrored', `${other}/untrusted`]) await crictl('pull', `${image}:1`);
-  expect([...asked]).toEqual(['direct', 'mirrored']);
+  for (const image of ['127.0.0.1:1/mirrored', '127.0.0.1:2/untrusted']) await crictl('pull', `${image}:1`);
+  expect([...asked]).toEqual(['mirrored']);
+  rmSync(join(scratch, 'ca', registryCaPath(trusted)));
+  expect((await crictl('pull', `${trusted}/direct:1`)).stderr).toContain('unable to read CA cert');
 });

@@ -20,6 +20,8 @@ import { chooseNodes } from './choose-nodes.ts';
 import { DEAD_PACKAGE_SOURCE, listOsUpdates } from './list-os-updates.ts';
 import type { RebootContext } from './look-for-maintenance.ts';
 import { lookAfterReboots, lookForMaintenance, withOnly } from './look-for-maintenance.ts';
+import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
+import type { RefusedStep } from '../../planners/board/draft-board.ts';
 
 export interface PlannedMaintenance extends RunnablePlan {
   /** Lines for people, before the question. */
@@ -50,6 +52,7 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
     deadlineMs,
     nowMs: Date.now(),
   });
+  if (request.purpose.kind !== 'preview') refuseUnfinished(skipped, snapshot);
   if (refused.length > 0)
     throw new AppError('refused', 'etcd cannot spare a control plane now; nothing was changed', {
       details: refused.map(({ where, why }) => `${where}: ${why}`),
@@ -59,6 +62,15 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
   const stops = controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined ? ['the API does not answer while the only control plane reboots'] : [];
   return { ...(await runnable(loaded, snapshot, plan, context)), refused: skipped, notes: [...summaryOf(work), ...risks, ...stops] };
+}
+
+/** An update may have broken the package manager of a node. The next nodes must not get it. */
+function refuseUnfinished(skipped: readonly RefusedStep[], { cluster }: Snapshot): void {
+  const nodes = cluster.state === 'known' ? cluster.value.nodes : {};
+  const stuck = skipped.find(({ hostId = '' }) => DRAINED_ANNOTATION in (nodes[hostId]?.annotations ?? {}));
+  if (stuck === undefined) return;
+  const hint = 'repair the node, and run the command again. To continue without it, name the other nodes';
+  throw new AppError('refused', `an earlier run has drained ${stuck.hostId ?? ''}, and ${stuck.why}; nothing was changed`, { hint });
 }
 
 /** One line for nodes with the same work. */
