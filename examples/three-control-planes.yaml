@@ -18,6 +18,7 @@ spec:
     policy: enabled # NetworkPolicies take effect
     podCIDR: 10.244.0.0/16
     serviceCIDR: 10.96.0.0/16
+    # nodePodPrefix: 23
     # For a dual-stack cluster, write ipv6: {} here, and an ipv6Address: under each node.
 
   # Pod Security Standard of namespaces without their own labels. The value baseline rejects pods that use their node.
@@ -59,6 +60,19 @@ spec:
   #   config:
   #     maxPods: 200
 
+  # Packages and kernel settings of every node. Pools and nodes can have their own.
+  # os:
+  #   packages: [open-iscsi]
+  #   modules: [iscsi_tcp]
+  #   sysctls: { fs.inotify.max_user_instances: 8192 }
+
+  # Runtimes of containerd, and its data folder, which is fixed when a node joins. Pools and nodes can have their own.
+  # containerd:
+  #   dataDir: /data/containerd
+  #   runtimes:
+  #     crun: { type: io.containerd.runc.v2, options: { BinaryName: /usr/bin/crun } }
+  #   defaultRuntime: crun
+
   # Lets Prometheus reach the scheduler, the controller manager, etcd and kube-proxy. The last two ask for no login.
   # monitoring: { exposeMetrics: true }
 
@@ -79,7 +93,7 @@ spec:
   #   mode: pull
   #   mirror: https://mirror.example.com
 
-  # Mirrors and logins of registries, for every node. The file names a secret and never contains it.
+  # Mirrors and logins of registries, for every node. The file names a secret and never contains it. For a private CA, write its certificate under ca: of the registry.
   # registries:
   #   docker.io:
   #     mirrors: [https://registry.example.com/v2/docker.io]

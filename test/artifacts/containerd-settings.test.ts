@@ -100,7 +100,7 @@ it('containerd trusts a private CA for its own host, and for no other', async ()
       { key: readFileSync(key), cert: readFileSync(cert) },
       ({ url = '' }, response) => void (asked.add(url.split('/')[2] ?? ''), response.writeHead(404).end()),
     );
-    onTestFinished(() => void server.close().closeAllConnections());
+    onTestFinished(() => server.close().closeAllConnections());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   };
