@@ -55,7 +55,8 @@ function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
   if (action.kind === 'control-plane-schedulable') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'kube-proxy-switched') return { ...cluster, nodes: { [action.node]: nodeFact(action.node, { annotations: { [SWITCH_DUE_ANNOTATION]: 'ipvs' } }) } };
   if (action.kind === 'kubelet-version') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
-  if (action.kind === 'node-settings' || action.kind === 'control-plane-marked') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
+  if (action.kind === 'node-settings' || action.kind === 'settings-back' || action.kind === 'control-plane-marked')
+    return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'rolled-out' || action.kind === 'workload-restarted') return { ...cluster, workloads: { [action.workload]: ROLLING, ...workloads } };
   if (action.kind === 'kubeadm-join' && etcdMembers.state === 'known') return { ...cluster, etcdMembers: known(etcdMembers.value.filter(({ name }) => name !== action.node)) };
   return cluster;

@@ -1,6 +1,7 @@
 import { processKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
+import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Kind } from '../kind.ts';
@@ -18,16 +19,15 @@ const STARTED_SECONDS = 90;
 
 const digestOf = (words: readonly string[]): string => sha256(words.map((word) => `${word}\n`).join(''));
 
+/** A manifest may add `args` to its command. */
+export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): boolean => command.every((word, index) => args[index] === word);
+
 export const componentRunningKind: Kind<ComponentRunningAction> = {
   words: ({ component }) => `wait until ${component} runs with the flags of its manifest, because its process has others`,
   details: () => ({}),
   probes: () => [],
   progress: ({ component, command }, reading) => {
-    // Other steps and rules deal with a component that does not run.
-    const wanted = digestOf(command);
-    const fact = reading.read(
-      processKey(component, (all) => all.length === 0 || all.some(({ args }) => digestOf(args.slice(0, command.length)) === wanted), 'match their manifest'),
-    );
+    const fact = reading.read(processKey(component, (all) => all.some((process) => hasCommand(process, command)), 'match their manifest'));
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -46,5 +46,5 @@ kw_until ${STARTED_SECONDS} ${quote(`${component} to run with the flags of ${man
     inputs: [],
   }),
   predict: ({ component, command: args }, view) =>
-    withHost(view, ({ processes }) => ({ processes: processes.map((process) => (process.name === component ? { ...process, args } : process)) })),
+    withHost(view, ({ processes }) => ({ processes: [...processes.filter(({ name }) => name !== component), { name: component, pid: 0, startTicks: 0, args }] })),
 };

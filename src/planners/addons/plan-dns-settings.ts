@@ -66,7 +66,7 @@ function sizeOf(changed: readonly string[], dns: DnsSettings): Size {
 }
 
 function coreDnsNow(board: Planning['board']): CoreDnsState | undefined {
-  const { cluster } = board.predicted();
+  const cluster = board.peek();
   return cluster.state === 'known' ? coreDnsStateOf(cluster.value) : undefined;
 }
 

@@ -112,6 +112,11 @@ export class DraftBoard {
     return { hosts: { ...this.#hosts }, cluster: this.#cluster };
   }
 
+  /** The cluster after the steps so far. The plan does not rely on what is read here, so it only serves to decide whether to `read`. */
+  peek(): Snapshot['cluster'] {
+    return this.#cluster;
+  }
+
   refuse(id: string, hostId: HostId | undefined, why: string): StepHandle {
     this.#expectNoStep(id);
     this.#refused.set(id, { id, hostId, why });

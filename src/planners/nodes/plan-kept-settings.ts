@@ -27,7 +27,7 @@ export function planKeepSettings({ board }: Planning, removals: readonly Removal
 /** Drafts the labels and taints that a node had before it joined again, or in a backup. The cluster file has precedence. */
 export function planSettingsBack({ board, restoredSettings }: Planning, { node }: NodeContext, needs: readonly DraftNeed[]): SomeStep {
   const { name } = node;
-  const { cluster } = board.predicted();
+  const cluster = board.peek();
   // Most plans have no entry, and do not rely on that for each node.
   const text = cluster.state === 'known' && keptTextOf(cluster.value, name) !== undefined ? board.read(undefined, entryKey(name)) : undefined;
   const kept: KeptSettings | undefined = text === undefined ? restoredSettings?.get(name) : (parseKept(text) ?? { labels: {}, taints: [] });

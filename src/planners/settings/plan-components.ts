@@ -22,6 +22,8 @@ import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand } from './static-pod-command.ts';
 import { changedManifest, commandIn } from './static-pod-manifest.ts';
 import { fileActions } from './control-plane-files.ts';
+import { hasCommand } from '../../actions/kinds/component-running.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next. Only a component with other flags restarts. Returns the
@@ -55,8 +57,7 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
   const text = changedManifest(file.text, { component, command, volumes: volumesOf(component, context.wide, defaults) });
-  // The kubelet replaces variables in a command.
-  if (text === undefined && found.some((word) => word.includes('$('))) return undefined;
+  if (text === undefined && !runsOtherCommand(board, context, { program, command: found })) return undefined;
   if (text === undefined)
     return turns.add({ id, title: `wait for the settings of ${program}`, on: { hostId }, actions: [goal({ kind: 'component-running', component: program, command: found })] });
   // The texts of a plan are shown and written to the journal.
@@ -78,6 +79,13 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
     on: { hostId },
     actions: component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), ...change, servingProof(context), ...podsProof(board, context)] : change,
   });
+}
+
+/** Other steps and rules deal with a component that does not run. The kubelet replaces variables in a command, so such a one cannot be compared. */
+function runsOtherCommand(board: DraftBoard, { node }: NodeContext, { program, command }: { readonly program: string; readonly command: readonly string[] }): boolean {
+  const host = hostOfNode(board.predicted(), node.name);
+  const processes = host.state === 'known' ? host.value.processes.filter(({ name }) => name === program) : [];
+  return processes.length > 0 && !command.some((word) => word.includes('$(')) && !processes.some((process) => hasCommand(process, command));
 }
 
 export function servingProof(context: NodeContext): Planned<Action> {
