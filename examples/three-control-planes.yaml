@@ -10,7 +10,8 @@ spec:
     version: 1.36.3
 
   # Every node has its own proxy, which connects to any healthy control plane. You need no load balancer.
-  # endpoint: { mode: local }
+  # People reach the API at your DNS name or load balancer. Or the control planes hold an address for them, with virtualAddress: 10.0.0.100.
+  # endpoint: { mode: local, external: k8s.example.com }
 
   # The ranges must not overlap with your networks, and cannot change later. Each node gets a /24 of podCIDR.
   network:
@@ -46,6 +47,10 @@ spec:
   #   certSANs: [k8s.example.com]
   #   certificateRenewalDays: 90
   #   schedulable: true # they run applications too
+  #   # Each file is a path on your workstation, or its text. Further keys are authentication: PATH, authorization: PATH, oidcCA: PATH,
+  #   # tokenWebhook: PATH, auditWebhook: PATH, admission: PATH, tracing: PATH and scheduler: PATH.
+  #   files:
+  #     auditPolicy: { content: '{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}' }
   #   apiServer:
   #     extraArgs:
   #       event-ttl: 2h

@@ -99,6 +99,7 @@ import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
 import { nodeCordonKind } from './kinds/node-cordon.ts';
 import { updatesDownloadedKind, updatesInstalledKind } from './kinds/os-packages.ts';
 import { kubeletBackKind, rebootKind, rebootsNotedKind } from './kinds/reboot.ts';
+import { addressFreeKind, addressGivenUpKind, addressHandedOverKind, addressServedKind } from './kinds/virtual-address.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -115,6 +116,10 @@ export const registry = {
   'api-clients-restarted': apiClientsRestartedKind,
   'api-serving': apiServingKind,
   'ca-rotation-ended': caRotationEndedKind,
+  'address-free': addressFreeKind,
+  'address-given-up': addressGivenUpKind,
+  'address-handed-over': addressHandedOverKind,
+  'address-served': addressServedKind,
   'cas-proven': casProvenKind,
   'certificates-renewed': certificatesRenewedKind,
   'certificates-written': certificatesWrittenKind,

@@ -77,7 +77,9 @@ export interface Verbs {
   readonly recover: () => Promise<Pick<typeof PlanRecovery, 'planClusterRecovery'>>;
   readonly defragment: () => Promise<Pick<typeof PlanEtcdDefragmentation, 'planEtcdDefragmentation'>>;
   readonly rotate: () => Promise<Pick<typeof PlanRotation, 'planEncryptionKeyRotation'>>;
-  readonly kubeconfig: () => Promise<Pick<typeof Kubeconfig, 'adminKubeconfig' | 'checkKubeconfigPath' | 'writeKubeconfig'> & Pick<typeof MergeKubeconfig, 'mergeKubeconfig'>>;
+  readonly kubeconfig: () => Promise<
+    Pick<typeof Kubeconfig, 'adminKubeconfig' | 'checkKubeconfigPath' | 'withLogin' | 'writeKubeconfig'> & Pick<typeof MergeKubeconfig, 'mergeKubeconfig'>
+  >;
   readonly artifacts: () => Promise<
     Pick<typeof Artifacts, 'artifactNames' | 'kubernetesVersions' | 'obtainArtifacts' | 'surveyArtifacts' | 'examineArtifacts'> &
       Pick<typeof BundleArtifacts, 'bundleArtifacts'> &

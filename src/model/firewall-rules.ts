@@ -4,24 +4,26 @@ import { API_SERVER_PORT } from './cluster.ts';
 import type { FirewallSettings } from './machines.ts';
 import type { NodePort, PortSettings } from './node-ports.ts';
 import { portsOf, sharePort } from './node-ports.ts';
-import { isWithinRange } from './ranges.ts';
+import { isIPv4Address, isWithinRange } from './ranges.ts';
 
 export const firewalls = ['firewalld', 'ufw'] as const;
 export type Firewall = (typeof firewalls)[number];
 
-/** A rule that accepts packets: `6443/tcp from 10.0.0.1`, `forward from 10.244.0.0/16` or `forward to 10.244.0.0/16`. */
+/** A rule that accepts packets: `6443/tcp from 10.0.0.1`, `vrrp from 10.0.0.1`, `forward from 10.244.0.0/16` or `forward to 10.244.0.0/16`. */
 export type FirewallRule = string;
 
 export type RuleParts =
   | { readonly chain: 'input'; readonly port: string; readonly protocol: string; readonly range: string }
+  | { readonly chain: 'input'; readonly port?: undefined; readonly protocol: 'vrrp'; readonly range: string }
   | { readonly chain: 'forward'; readonly side: 'from' | 'to'; readonly range: string };
 
-const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?|[\da-f]*:[\da-f:]+(?:\/\d{1,3})?)$/;
+const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|vrrp from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?|[\da-f]*:[\da-f:]+(?:\/\d{1,3})?)$/;
 
 /** Undefined if the text is no rule. The parts contain only digits, letters, dots, colons and a slash. */
 export function partsOfRule(rule: FirewallRule): RuleParts | undefined {
   const [, port, protocol = '', side, range] = RULE.exec(rule) ?? [];
   if (range === undefined) return undefined;
+  if (rule.startsWith('vrrp ')) return { chain: 'input', protocol: 'vrrp', range };
   return port === undefined ? { chain: 'forward', side: side === 'to' ? 'to' : 'from', range } : { chain: 'input', port, protocol, range };
 }
 
@@ -34,6 +36,7 @@ export interface Peer {
 }
 
 interface RuleSettings extends PortSettings {
+  readonly virtualAddress?: string;
   readonly network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR' | 'ipv6'>;
 }
 
@@ -54,7 +57,8 @@ export function rulesFor(role: Role, wide: RuleSettings, { nodeNetworks, otherNo
     return [...nodes, ...pods, ...(port.port === API_SERVER_PORT ? apiClients : [])];
   };
   const input = [...portsOf(role, wide), sharePort].flatMap((port) => widest(sourcesOf(port)).map((range) => inputRule(port, range)));
-  return sortedRules([...input, ...families.flatMap(({ podCIDR, serviceCIDR }) => [`forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`])]);
+  const vrrp = role === 'control-plane' && wide.virtualAddress !== undefined ? controlPlanes.filter(isIPv4Address).map((address) => `vrrp from ${address}`) : [];
+  return sortedRules([...input, ...vrrp, ...families.flatMap(({ podCIDR, serviceCIDR }) => [`forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`])]);
 }
 
 /** Leaves out sources that another one contains. */

@@ -31,7 +31,7 @@ export const RELOAD_FIREWALLD = `{
 export const UFW_RULES_AWAY = `rules=$(${PRINT_UFW_RULES} | sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p')
 printf '%s\\n' "$rules" | while read -r action protocol port to _ from _; do
   case $action in
-    allow) ufw delete allow proto "$protocol" from "$from" to "$to" port "$port" < /dev/null ;;
+    allow) if [ "$port" = any ]; then set --; else set -- port "$port"; fi; ufw delete allow proto "$protocol" from "$from" to "$to" "$@" < /dev/null ;;
     route:allow) ufw route delete allow from "$from" to "$to" < /dev/null ;;
   esac
 done`;

@@ -50,7 +50,7 @@ export interface ClusterDocument {
   readonly proxy?: { readonly disabled?: boolean };
   readonly apiServer?: { readonly certSANs?: readonly string[]; readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
   readonly controllerManager?: { readonly extraArgs?: readonly Arg[] };
-  readonly scheduler?: { readonly extraArgs?: readonly Arg[] };
+  readonly scheduler?: { readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
   readonly etcd?: { readonly local?: { readonly extraArgs?: readonly Arg[] } };
 }
 

@@ -89,7 +89,7 @@ function writeManifest(
 ): void {
   const name = CONTROL_PLANE_PROGRAMS[component];
   const image = releaseNamed(document.kubernetesVersion ?? '').images[name];
-  const volumes = component === 'apiServer' ? document.apiServer?.extraVolumes : undefined;
+  const volumes = component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
   machine.write(manifestPath(name), manifest({ command: [...command, ...patchesOf(machine, component)], image }, volumes));
 }
 

@@ -30,6 +30,7 @@ const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'running processes and pods': ['component-running', 'pods-kept', 'pods-noted'],
   'labels and taints of others': ['settings-back', 'settings-kept'],
   DNS: ['dns-address', 'dns-settings'],
+  'the virtual address': ['address-free', 'address-given-up', 'address-handed-over', 'address-served'],
   'damaged nodes': ['control-plane-marked', 'kubeadm-manifest', 'node-registered'],
   'repairs of audit': [
     ...(['api-serving', 'config-map-entry', 'endpoint-answers', 'kubeconfig-server', 'serving-names', 'static-pod', 'tokens-absent'] as const),

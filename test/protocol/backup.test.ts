@@ -101,6 +101,13 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
   });
 });
 
+test('a backup holds the files of the control plane next to the cluster file', async () => {
+  writeFileSync(join(bench.root, 'audit.yaml'), '{ apiVersion: audit.k8s.io/v1, kind: Policy }');
+  const withFiles = await readClusterFile(loaded.path, signal, { text: `${CLUSTER_FILE}  controlPlane: { files: { auditPolicy: audit.yaml } }\n` });
+  const { path } = await backUpCluster({ loaded: withFiles, fleet: fleetOf(bench, opened.host), directory, recipients: [recipient], signal, onProgress: () => undefined });
+  expect((await read(path)).files.map((file) => file.path)).toContain('cluster/audit.yaml');
+});
+
 test('other software can read it: age and tar, with the files as they were on the node', async () => {
   const { path } = await backUp();
   const { Decrypter } = await import('age-encryption');

@@ -1,7 +1,7 @@
 import { firewallKey } from '../../facts/machine/machine-keys.ts';
 import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
 import { familyOfRule, partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_MARK, UFW_RULES } from '../../shell/firewall-shell.ts';
 import { recordState } from '../../shell/machine-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
@@ -22,6 +22,11 @@ const partsOf = (rules: readonly FirewallRule[]): readonly RuleParts[] => rules.
 function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
   const comment = verb === 'prepend' ? ['comment', UFW_COMMENT] : [];
   if (rule.chain === 'forward') return command('ufw', 'route', verb, 'allow', rule.side, rule.range, ...comment);
+  if (rule.port === undefined) {
+    const [narrow, wide] = [['proto', 'vrrp'], []].map((protocol) => command('ufw', verb, 'allow', ...protocol, 'from', rule.range, ...comment));
+    // Old versions of ufw do not know the protocol, and take no number for it.
+    return verb === 'prepend' ? `${narrow} || ${wide}` : `${narrow} || :; ! grep -qF ${quote(` allow any any 0.0.0.0/0 any ${rule.range} in ${UFW_MARK}`)} ${UFW_RULES} || ${wide}`;
+  }
   return command('ufw', verb, 'allow', 'proto', rule.protocol, 'from', rule.range, 'to', 'any', 'port', rule.port, ...comment);
 }
 
@@ -29,12 +34,14 @@ function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
 function ufwCheck(rule: RuleParts): string {
   const [anywhere, file] = familyOfRule(rule) === 'ipv4' ? ['0.0.0.0/0', UFW_RULES] : ['::/0', UFW_IPV6_RULES];
   const ends = rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any ${anywhere}` : `${anywhere} any ${rule.range}`;
-  const tuple = rule.chain === 'forward' ? `route:allow[^ ]* any any ${ends}` : `allow[^ ]* ${rule.protocol} ${rule.port} ${ends}`;
+  const tuple =
+    rule.chain === 'forward' ? `route:allow[^ ]* any any ${ends}` : `allow[^ ]* ${rule.port === undefined ? '(vrrp|any) any' : `${rule.protocol} ${rule.port}`} ${ends}`;
   return `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${file} || { echo ${quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`)}; exit 1; }`;
 }
 
 function richRule(rule: RuleParts): string {
   if (rule.chain === 'forward') return `rule family="${familyOfRule(rule)}" ${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`;
+  if (rule.port === undefined) return `rule family="ipv4" source address="${rule.range}" protocol value="vrrp" accept`;
   return `rule family="${familyOfRule(rule)}" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
 }
 

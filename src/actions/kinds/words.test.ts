@@ -35,6 +35,10 @@ it('says each action in words', () => {
     remove old revisions from etcd
     defragment the etcd database of cp-2
     hand over the leadership of etcd, if cp-2 has it
+    check that no machine has 10.0.0.100
+    leave the virtual address to other control planes than cp-2
+    move 10.0.0.100 to another control plane, if cp-2 holds it
+    wait until an API server answers at 10.0.0.100
     restore the snapshot of etcd on cp-1, without the nodes and pods of before
     write /etc/hosts
     write /etc/kubewright/ca.crt
@@ -162,6 +166,10 @@ it('shows of each action what it runs, restarts and writes', () => {
     etcd-compacted | etcdctl compact REVISION
     etcd-defragmented | etcdctl defrag
     etcd-handed-over | etcdctl move-leader ID
+    address-free | ip neighbour show to 10.0.0.100 dev eth0
+    address-given-up | systemctl stop kubewright-virtual-address.service
+    address-handed-over | systemctl try-restart kubewright-virtual-address.service
+    address-served | curl -q -sf -o /dev/null --noproxy '*' --max-time 2 --cacert /etc/kubernetes/pki/ca.crt https://10.0.0.100:6443/readyz
     etcd-restored | etcdutl snapshot restore SNAPSHOT --bump-revision 1000000000 --mark-compacted
     etcdctl del --prefix /registry/minions/
     etcdctl del --prefix /registry/csinodes/

@@ -1,5 +1,5 @@
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import type { SizedContent, TarEntry } from '../../artifacts/tar.ts';
 import { bytesContent, tarContent } from '../../artifacts/tar.ts';
 import type { BackupFileJson, BackupJson, BackupManifestJson } from '../../contract/backup.ts';
@@ -59,8 +59,9 @@ export async function backUpCluster({ loaded, fleet, directory, recipients, sign
   const seen = await readRevision(host, member.revision, signal);
   await using snapshot = await host.download(DOWNLOAD_SNAPSHOT, { signal, timeoutMs: BACKUP_TIMEOUT_MS, limitBytes: SNAPSHOT_LIMIT_BYTES });
   await expectSameKeys(host, keys, signal);
+  if (loaded.cluster.fileSources === 'unread') onProgress('the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. kubewright plan shows why');
   const ofAddons = [...(await backedUpFiles(loaded.cluster.addonEntries ?? [], loaded.path, onProgress))].map(([path, bytes]) => ({ path, bytes }));
-  const files = [...(await clusterFiles(loaded)), ...ofAddons, ...keys.map(archived)];
+  const files = [...(await clusterFiles(loaded)), ...ofAddons, ...namedFiles(loaded), ...keys.map(archived)];
   const manifest = manifestOf(loaded, { member, seen, snapshot, files });
   const name = `${manifest.cluster}-${manifest.time.slice(0, 19).replaceAll(':', '')}Z.tar.age`;
   const path = remote === undefined ? join(directory, name) : `${directory.replace(/\/+$/, '')}/${name}`;
@@ -87,6 +88,15 @@ async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly Arc
   const lock = (await lookForLock(path))?.path;
   const bytes = lock === undefined ? undefined : await readFile(lock).catch(allowMissing);
   return [{ path: 'cluster/cluster.yaml', bytes: Buffer.from(text) }, ...(bytes === undefined ? [] : [{ path: 'cluster/cluster.lock', bytes }])];
+}
+
+/** The files for control planes. Those below the folder of the cluster file keep their place next to it, so the unpacked folder is ready for a restore. */
+function namedFiles({ path, cluster: { fileSources } }: LoadedCluster): readonly ArchivedFile[] {
+  return [...(fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals)].map(([source, text]) => {
+    const below = relative(dirname(resolve(path)), source);
+    const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
+    return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
+  });
 }
 
 /** Files with encryption keys keep their whole path, because two of them may have the same name. */

@@ -10,6 +10,8 @@ import { compareStrings } from '../../util/canonical-json.ts';
 import { adminKubeconfig, checkKubeconfigPath, writeKubeconfig } from './kubeconfig.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
+import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
+import { mergedKubeconfig } from './merged-kubeconfig.ts';
 
 const KEY = 'c2VjcmV0LWtleQ==';
 const ADMIN_CONF = `apiVersion: v1
@@ -43,6 +45,19 @@ describe('adminKubeconfig', () => {
       contexts: [{ name: 'demo', context: { cluster: 'demo', user: 'demo-admin' } }],
       'current-context': 'demo',
     });
+  });
+
+  it('names the address for people once the certificate has it, or a control plane on request', async () => {
+    const cluster = clusterOf({ ...plainEntry, endpoint: { virtualAddress: '10.0.0.100', external: 'k8s.example.com:443' } });
+    const from = (answer: string, isDirect = false) =>
+      adminKubeconfig({ cluster, fleet: new Map([[toHostId('cp-1'), readingHost('cp-1', () => answer)]]), signal: new AbortController().signal, isDirect });
+    const [shared, direct] = [(await from(`${ADMIN_CONF}\n# certified\n`)).entries, (await from(ADMIN_CONF, true)).entries];
+    expect([shared, direct].map((entries) => entries.cluster.server)).toEqual(['https://k8s.example.com:443', 'https://10.0.0.11:6443']);
+    await expect(from(ADMIN_CONF)).rejects.toMatchObject({ code: 'refused' });
+    const merge = (text: string, entries: typeof shared): string => mergedKubeconfig(text, entries, { path: 'config', context: 'demo' }).text;
+    const merged = merge(merge('', direct), shared);
+    expect(parse(merged)).toHaveProperty('clusters', [{ name: 'demo', cluster: shared.cluster }]);
+    expect(merge(merged, shared)).toBe(merged);
   });
 
   it('asks each control plane by its own address, and no worker', async () => {

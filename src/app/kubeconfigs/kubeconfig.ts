@@ -16,6 +16,8 @@ import type { Fleet } from '../look/observe-fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { firstAgreed } from './first-agreed.ts';
 import { writeWhole } from '../files/write-whole.ts';
+import type { LoginWish } from './issue-login.ts';
+import { issueLogin } from './issue-login.ts';
 
 const TIMEOUT_MS = 20_000;
 const PRIVATE_MODE = 0o600;
@@ -24,12 +26,16 @@ export interface KubeconfigRequest {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly signal: AbortSignal;
+  /** Use the address of a control plane, although the cluster has one for people. */
+  readonly isDirect?: boolean | undefined;
 }
 
 export interface AdminKubeconfig {
-  /** The control plane whose address the kubeconfig contains. */
+  /** The control plane that has answered. */
   readonly node: string;
-  /** The kubeconfig, with the administrator's key. */
+  /** Where the kubeconfig leads, for people: the address of the cluster, or the name of that control plane. */
+  readonly through: string;
+  /** The kubeconfig, with the key of its login. */
   readonly text: string;
   readonly entries: KubeconfigEntries;
 }
@@ -37,7 +43,13 @@ export interface AdminKubeconfig {
 /** The three entries of one cluster. The context has the cluster's name. */
 export interface KubeconfigEntries {
   readonly name: string;
-  readonly cluster: Readonly<Record<'server' | 'tls-server-name' | 'certificate-authority-data', string>>;
+  /** The login is not the administrator's. */
+  readonly isIssued?: true;
+  /** It has `tls-server-name` if `server` is one control plane, and `extensions` otherwise. Both contain the name of the cluster's endpoint. */
+  readonly cluster: Readonly<Record<'server' | 'certificate-authority-data', string>> & {
+    readonly 'tls-server-name'?: string;
+    readonly extensions?: readonly { readonly name: string; readonly extension: { readonly endpoint: string } }[];
+  };
   readonly user: Readonly<Record<'client-certificate-data' | 'client-key-data', string>>;
 }
 
@@ -48,15 +60,20 @@ interface Kubeconfig {
 }
 
 /**
- * An administrator's kubeconfig that works from outside the cluster. It contains the address of a healthy control plane. Throws `cluster-unreachable`, or
+ * An administrator's kubeconfig that works from outside the cluster. It contains the external name, else the virtual address, else that of a healthy control plane. Throws `cluster-unreachable`, or
  * `refused` if the control planes have different CAs without a majority.
  */
-export async function adminKubeconfig({ cluster, fleet, signal }: KubeconfigRequest): Promise<AdminKubeconfig> {
+export async function adminKubeconfig({ cluster, fleet, signal, isDirect = false }: KubeconfigRequest): Promise<AdminKubeconfig> {
+  const shared = isDirect ? undefined : sharedAddressOf(cluster);
   const candidates = cluster.nodes.filter(({ role }) => role === 'control-plane');
   const enough = new AbortController();
   const each = AbortSignal.any([signal, enough.signal]);
   try {
-    return await firstAgreed(candidates.map((node) => kubeconfigThrough(node, cluster, fleet.get(toHostId(node.name)), each)));
+    const found = await firstAgreed(candidates.map((node) => kubeconfigThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)));
+    if (shared === undefined || found.isCertified) return found;
+    throw new AppError('refused', `the certificate of the API server on ${found.node} does not contain ${shared.host} yet`, {
+      hint: 'run kubewright apply. With --direct, the kubeconfig has the address of a control plane',
+    });
   } catch (error) {
     if (signal.aborted) throw new AppError('interrupted', 'interrupted while looking for a healthy control plane', { retry: 'safe' });
     if (error instanceof AggregateError) noneHealthy(candidates, error);
@@ -65,6 +82,27 @@ export async function adminKubeconfig({ cluster, fleet, signal }: KubeconfigRequ
     enough.abort();
   }
 }
+
+/** The same cluster with a new login for a user. Throws `remote-failed`. */
+export async function withLogin(admin: AdminKubeconfig, wish: LoginWish, { cluster, fleet, signal }: KubeconfigRequest): Promise<AdminKubeconfig & { readonly expires: Date }> {
+  const [node, host] = [cluster.nodes.find(({ name }) => name === admin.node), fleet.get(toHostId(admin.node))];
+  if (node === undefined || host === undefined) throw new Error(`${admin.node} is not in the fleet`);
+  const { certificate, key, expires } = await issueLogin(host, ownServerOf(node), wish, signal);
+  const user = { 'client-certificate-data': Buffer.from(certificate).toString('base64'), 'client-key-data': Buffer.from(key).toString('base64') };
+  const entries = { ...admin.entries, name: `${wish.user}@${admin.entries.name}`, isIssued: true, user } as const;
+  return { node: admin.node, through: admin.through, entries, text: kubeconfigOf(entries), expires };
+}
+
+interface SharedAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+function sharedAddressOf({ wide: { external, virtualAddress } }: Cluster): SharedAddress | undefined {
+  return external ?? (virtualAddress === undefined ? undefined : { host: virtualAddress, port: API_SERVER_PORT });
+}
+
+const ownServerOf = ({ name, address }: ClusterNode): string => `https://${address.openFor(name)}:${API_SERVER_PORT}`;
 
 /** Throws `cluster-unreachable` if no control plane is healthy. Passes on defects, and errors about programs that the workstation lacks. */
 function noneHealthy(candidates: readonly ClusterNode[], { errors }: AggregateError): never {
@@ -81,20 +119,38 @@ function linesAbout(error: AppError): readonly string[] {
   return [error.message, ...advice.map((line) => `  ${line}`)];
 }
 
-async function kubeconfigThrough(node: ClusterNode, cluster: Cluster, host: Host | undefined, signal: AbortSignal): Promise<AdminKubeconfig> {
+interface Target {
+  readonly cluster: Cluster;
+  readonly shared: SharedAddress | undefined;
+}
+
+/** Ends the answer if the API server has the address for people in its certificate. */
+const CERTIFIED = '# certified';
+
+async function kubeconfigThrough(
+  node: ClusterNode,
+  { cluster, shared }: Target,
+  host: Host | undefined,
+  signal: AbortSignal,
+): Promise<AdminKubeconfig & { readonly isCertified: boolean }> {
   if (host === undefined) throw new AppError('cluster-unreachable', `${node.name} is unreachable`);
-  const server = `https://${node.address.openFor(node.name)}:${API_SERVER_PORT}`;
-  const answer = await host.read(healthyAdminConf(server, cluster.wide.endpoint.host), { signal, timeoutMs: TIMEOUT_MS });
+  const server = ownServerOf(node);
+  const endpoint = cluster.wide.endpoint.host;
+  const answer = await host.read(healthyAdminConf(server, endpoint, shared?.host), { signal, timeoutMs: TIMEOUT_MS });
   if (answer.trim() === '') throw new AppError('cluster-unreachable', `the API server of ${node.name} is not ready at ${server}`, { retry: 'safe' });
-  const entries = entriesOf(answer, cluster, { node: node.name, server });
-  return { node: node.name, entries, text: kubeconfigOf(entries) };
+  const place = shared && `${shared.host.includes(':') ? `[${shared.host}]` : shared.host}:${shared.port}`;
+  // A load balancer may choose its servers by the name that the client asks for.
+  const reach = place === undefined ? { server, 'tls-server-name': endpoint } : { server: `https://${place}`, extensions: [{ name: 'kubewright', extension: { endpoint } }] };
+  const entries = entriesOf(answer, cluster, node.name, reach);
+  return { node: node.name, through: place ?? node.name, entries, text: kubeconfigOf(entries), isCertified: answer.trimEnd().endsWith(CERTIFIED) };
 }
 
 /** Prints admin.conf if the API server answers at exactly this address. The content is never in an argument or another file. */
-function healthyAdminConf(server: string, endpointHost: string): string {
-  const check = kubectl('--server', server, '--tls-server-name', endpointHost, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
+function healthyAdminConf(server: string, endpointHost: string, sharedHost: string | undefined): string {
+  const check = (name: string): string => kubectl('--server', server, '--tls-server-name', name, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
+  const certified = sharedHost === undefined ? '' : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
-if [ -f ${quote(ADMIN_CONF)} ] && ${check} >/dev/null 2>&1; then cat ${quote(ADMIN_CONF)}; fi`;
+if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then cat ${quote(ADMIN_CONF)};${certified} fi`;
 }
 
 /** Treats text that cannot be parsed as empty. The parser's error would show text around the problem, which may contain keys. */
@@ -106,8 +162,8 @@ function parseKubeconfig(text: string): Kubeconfig {
   }
 }
 
-/** The credentials of admin.conf, with this node's address, the name in the server certificate, and the cluster's name. */
-function entriesOf(adminConf: string, cluster: Cluster, { node, server }: { readonly node: string; readonly server: string }): KubeconfigEntries {
+/** The credentials of admin.conf, with the way to the API and the cluster's name. */
+function entriesOf(adminConf: string, cluster: Cluster, node: string, reach: Omit<KubeconfigEntries['cluster'], 'certificate-authority-data'>): KubeconfigEntries {
   const { clusters, users } = parseKubeconfig(adminConf);
   const ca = clusters?.[0]?.cluster?.['certificate-authority-data'];
   const user = users?.[0]?.user;
@@ -119,25 +175,26 @@ function entriesOf(adminConf: string, cluster: Cluster, { node, server }: { read
     });
   return {
     name: cluster.wide.name,
-    cluster: { server, 'tls-server-name': cluster.wide.endpoint.host, 'certificate-authority-data': ca },
+    cluster: { ...reach, 'certificate-authority-data': ca },
     user: { 'client-certificate-data': certificate, 'client-key-data': key },
   };
 }
 
 /** Name of the user in the entries of a cluster. */
-export function userNameOf(name: string): string {
-  return `${name}-admin`;
+export function userNameOf(name: string, { isIssued }: Pick<KubeconfigEntries, 'isIssued'>): string {
+  return isIssued === true ? name : `${name}-admin`;
 }
 
-function kubeconfigOf({ name, cluster, user }: KubeconfigEntries): string {
-  const admin = userNameOf(name);
+function kubeconfigOf(entries: KubeconfigEntries): string {
+  const { name, cluster, user } = entries;
+  const userName = userNameOf(name, entries);
   return stringify(
     {
       apiVersion: 'v1',
       kind: 'Config',
       clusters: [{ name, cluster }],
-      users: [{ name: admin, user }],
-      contexts: [{ name, context: { cluster: name, user: admin } }],
+      users: [{ name: userName, user }],
+      contexts: [{ name, context: { cluster: name, user: userName } }],
       'current-context': name,
     },
     { compat: 'yaml-1.1', lineWidth: 0 },

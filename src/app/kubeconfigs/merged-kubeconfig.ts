@@ -22,17 +22,22 @@ export interface MergedKubeconfig {
  * The user's kubeconfig with a cluster's entries added, or replaced if an earlier merge added them. Everything else stays, including comments and the current
  * context. Throws `refused` if the text is not a kubeconfig, or if an entry with one of the names belongs to something else.
  */
-export function mergedKubeconfig(text: string, { cluster, user }: KubeconfigEntries, { path, context, current }: MergeOptions): MergedKubeconfig {
+export function mergedKubeconfig(text: string, entries: KubeconfigEntries, { path, context, current }: MergeOptions): MergedKubeconfig {
+  const { cluster, user } = entries;
   const document = readKubeconfig(text, path);
-  const userName = userNameOf(context);
+  const userName = userNameOf(context, entries);
   const [clusters, users, contexts] = ['clusters', 'users', 'contexts'].map((key) => listIn(document, key, path)) as [YAMLSeq, YAMLSeq, YAMLSeq];
-  const foreign = foreignEntry({ clusters, users, contexts }, { context, userName, serverName: cluster['tls-server-name'] });
+  const foreign = foreignEntry({ clusters, users, contexts }, { context, userName, serverName: cluster['tls-server-name'] ?? cluster.extensions?.[0]?.extension.endpoint ?? '' });
   if (foreign !== undefined) {
     const hint = 'choose another name with --context NAME, or write a new file with --out FILE';
     throw new AppError('refused', `${path} already has ${foreign} for something else; nothing was written`, { hint });
   }
-  refuseNamesake(clusters, cluster, { path, context });
-  put(document, clusters, context, { name: context, cluster });
+  refuseNamesake(clusters, entries, { path, context });
+  const earlier = entryOf(clusters, context);
+  if (earlier?.hasIn(['cluster', 'tls-server-name']) === true && cluster['tls-server-name'] === undefined) earlier.deleteIn(['cluster', 'tls-server-name']);
+  const { extensions = [], ...fields } = cluster;
+  const others = extensionsOf(earlier).filter((each) => !extensions.some(({ name }) => name === each?.name));
+  put(document, clusters, context, { name: context, cluster: extensions.length === 0 ? fields : { ...fields, extensions: [...others, ...extensions] } });
   put(document, users, userName, { name: userName, user });
   put(document, contexts, context, { name: context, context: { cluster: context, user: userName } });
   const currentContext = current ?? currentContextOf(document);
@@ -62,11 +67,11 @@ function currentContextOf(document: Document): string | undefined {
 }
 
 /** A cluster with the same name and another CA is another cluster. kubewright must not delete its keys. */
-function refuseNamesake(clusters: YAMLSeq, cluster: KubeconfigEntries['cluster'], { path, context }: MergeOptions): void {
+function refuseNamesake(clusters: YAMLSeq, entries: KubeconfigEntries, { path, context }: MergeOptions): void {
   const key = 'certificate-authority-data';
   const there = entryOf(clusters, context);
-  if (there === undefined || there.getIn(['cluster', key]) === cluster[key]) return;
-  const gone = `kubectl config delete-context ${context}, delete-cluster ${context} and delete-user ${userNameOf(context)}`;
+  if (there === undefined || there.getIn(['cluster', key]) === entries.cluster[key]) return;
+  const gone = `kubectl config delete-context ${context}, delete-cluster ${context} and delete-user ${userNameOf(context, entries)}`;
   throw new AppError('refused', `${path} already has another cluster ${context}, with another CA; nothing was written`, {
     hint: `choose another name with --context NAME. If the other cluster no longer exists, delete its entries: ${gone}`,
   });
@@ -102,12 +107,19 @@ interface Names {
 /** An entry that uses one of these names, but was not added by a merge for this cluster. */
 function foreignEntry({ clusters, users, contexts }: Readonly<Record<'clusters' | 'users' | 'contexts', YAMLSeq>>, { context, userName, serverName }: Names): string | undefined {
   const cluster = entryOf(clusters, context);
-  const isOurs = cluster?.getIn(['cluster', 'tls-server-name']) === serverName;
+  const isOurs = cluster?.getIn(['cluster', 'tls-server-name']) === serverName || extensionsOf(cluster).some((each) => each?.extension?.endpoint === serverName);
   if (cluster !== undefined && !isOurs) return `cluster ${context}`;
   if (!isOurs && entryOf(users, userName) !== undefined) return `user ${userName}`;
   const taken = entryOf(contexts, context);
   const isOurContext = taken?.getIn(['context', 'cluster']) === context && taken.getIn(['context', 'user']) === userName;
   return taken !== undefined && !(isOurs && isOurContext) ? `context ${context}` : undefined;
+}
+
+type Extension = { readonly name?: unknown; readonly extension?: { readonly endpoint?: unknown } | null } | null;
+
+function extensionsOf(cluster: YAMLMap | undefined): readonly Extension[] {
+  const list: unknown = cluster?.getIn(['cluster', 'extensions']);
+  return isSeq(list) ? (list.toJSON() as readonly Extension[]) : [];
 }
 
 function entryOf(list: YAMLSeq, name: string): YAMLMap | undefined {

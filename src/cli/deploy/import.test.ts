@@ -166,6 +166,29 @@ describe('import', () => {
     expect(report).toContain('note: skipped group_vars/all.yml, as Ansible does');
   });
 
+  it('writes the virtual address and the files of the control plane', async () => {
+    const { spec, text } = await imported({
+      'hosts.ini': HOSTS,
+      'group_vars/all.yml': [
+        '{ kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
+        'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
+        'kube_scheduler_profiles: [{ schedulerName: packed }], kube_scheduler_extenders: [] }',
+      ].join('\n'),
+    });
+    expect(spec?.['endpoint']).toEqual({ virtualAddress: '192.0.2.100' });
+    const { wide } = (await readClusterFile('cluster.yaml', undefined, { text, secrets: true })).cluster;
+    expect(wide.files?.map((file) => parse(file.text ?? '') as unknown)).toMatchObject([
+      { plugins: [{ configuration: { defaults: { enforce: 'restricted', warn: 'restricted' } } }] },
+      { rules: [{ level: 'None', users: ['a'] }] },
+      { profiles: [{ schedulerName: 'packed' }] },
+    ]);
+  });
+
+  it('asks for the CA of an identity provider', async () => {
+    const { text } = await imported({ 'hosts.ini': `${HOSTS}kube_oidc_auth=true\nkube_oidc_url=https://id.example.com\nkube_oidc_ca_file=/etc/ca.pem\n` });
+    expect(text).toMatch(/TODO: fill in oidcCA.*\n +oidcCA:\n/);
+  });
+
   it('carries settings over, for all nodes or for one, and leaves out those that the loader rejects', async () => {
     const { spec, report, text } = await imported({
       'hosts.ini': HOSTS,

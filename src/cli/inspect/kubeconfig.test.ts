@@ -15,7 +15,8 @@ const entries = {
 function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]; readonly verbs: Partial<Verbs> } {
   const written: unknown[] = [];
   const kubeconfig: Verbs['kubeconfig'] = async () => ({
-    adminKubeconfig: async () => ({ node: 'cp-2', text: 'kind: Config\n', entries }),
+    adminKubeconfig: async () => ({ node: 'cp-2', through: 'cp-2', text: 'kind: Config\n', entries }),
+    withLogin: async (admin, wish) => ({ ...admin, text: JSON.stringify(wish), expires: new Date(0) }),
     checkKubeconfigPath: async (path) => {
       if (path.startsWith('/nowhere')) throw new AppError('local-file', `cannot be written to ${path}`);
     },
@@ -31,6 +32,12 @@ function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]
 describe('kubeconfig', () => {
   it('goes to stdout, alone', async () => {
     expect(await runOnBench(['kubeconfig'], { verbs: bench().verbs })).toMatchObject({ exitCode: 0, stdout: 'kind: Config\n', stderr: '' });
+  });
+
+  it('has the login that the flags ask for, and says when it expires', async () => {
+    const { stdout, stderr } = await runOnBench(['kubeconfig', '--user', 'alice', '--group', 'a', '--group', 'b', '--ttl', '10m'], { verbs: bench().verbs });
+    expect(JSON.parse(stdout)).toEqual({ user: 'alice', groups: ['a', 'b'], seconds: 600 });
+    expect(stderr).toContain('expires at 1970-01-01T00:00:00Z');
   });
 
   it('goes to a file, and says what to do with it', async () => {

@@ -45,3 +45,15 @@ it("reads kubewright's rules, and those of the user that admit the same packets"
     ufw: { own: ['8472/udp from 10.0.0.0/24', '8472/udp from 2001:db8::21', 'forward from 10.244.0.0/16'], others: ['6443/tcp from 0.0.0.0/0'] },
   });
 });
+
+it('reads rules for VRRP, also those of a ufw that does not know the protocol', () => {
+  const ofUfw = [
+    ['vrrp', '10.0.0.11'],
+    ['any', '10.0.0.12'],
+  ].map(([protocol, from]) => `ufw|allow ${protocol} any 0.0.0.0/0 any ${from} in ${UFW_MARK}`);
+  const lines = ['active|ufw', ...ofUfw, 'active|firewalld', 'firewalld|rule family="ipv4" source address="10.0.0.13" protocol value="vrrp" accept'];
+  expect(parseMachineState(lines.join('\n')).firewalls).toMatchObject({
+    ufw: { own: ['vrrp from 10.0.0.11', 'vrrp from 10.0.0.12'] },
+    firewalld: { own: ['vrrp from 10.0.0.13'] },
+  });
+});

@@ -63,13 +63,18 @@ const isAnywhere = (range: string | undefined): boolean => range === '0.0.0.0/0'
 function ufwRule(tuple: string): string {
   const [action = '', protocol, port, to, sourcePort, from, direction] = tuple.split(' ');
   if (sourcePort !== 'any' || direction !== 'in') return '';
-  if (/^allow(_|$)/.test(action)) return isAnywhere(to) ? `${port}/${protocol} from ${from}` : '';
+  if (/^allow(_|$)/.test(action)) return isAnywhere(to) ? `${packetsOf(protocol, port)} from ${from}` : '';
   if (!/^route:allow(_|$)/.test(action) || protocol !== 'any' || port !== 'any') return '';
   if (isAnywhere(to)) return `forward from ${from}`;
   return isAnywhere(from) ? `forward to ${to}` : '';
 }
 
+/** With an old ufw, kubewright admits VRRP by a rule for all protocols. */
+const packetsOf = (protocol = '', port = ''): string => (port === 'any' && ['vrrp', 'any'].includes(protocol) ? 'vrrp' : `${port}/${protocol}`);
+
 function richRule(line: string): string {
+  const peer = /^rule family="ipv4" source address="([^"]+)" protocol value="vrrp" accept$/.exec(line)?.[1];
+  if (peer !== undefined) return `vrrp from ${peer}`;
   const [, side, range, port, protocol] = /^rule family="ipv[46]" (source|destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$/.exec(line) ?? [];
   if (side === undefined) return '';
   return `${port === undefined ? 'forward' : `${port}/${protocol}`} ${side === 'source' ? 'from' : 'to'} ${range}`;

@@ -6,6 +6,7 @@ import { draftDns } from './draft-dns.ts';
 import type { Draft } from './draft.ts';
 import { withText } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
+import { draftFiles } from './draft-files.ts';
 
 const NETWORK = ['spec', 'network'];
 const ONLY_URLS = 'kubewright takes only the URLs of mirrors from it';
@@ -20,6 +21,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftNetwork(draft, first);
   draftDns(draft, first);
   draftEndpoint(draft, first);
+  draftFiles(draft, first);
   draftProxy(draft, first);
   for (const registry of draft.itemsOf(first.take('containerd_registries_mirrors'))) draftMirrors(draft, registry);
   const metrics = first.take('metrics_server_enabled');

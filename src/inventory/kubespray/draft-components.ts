@@ -19,7 +19,6 @@ const API_SERVER: Names = {
 const OIDC: Names = {
   'oidc-issuer-url': 'kube_oidc_url',
   'oidc-client-id': 'kube_oidc_client_id',
-  'oidc-ca-file': 'kube_oidc_ca_file',
   'oidc-username-claim': 'kube_oidc_username_claim',
   'oidc-username-prefix': 'kube_oidc_username_prefix',
   'oidc-groups-claim': 'kube_oidc_groups_claim',

@@ -100,7 +100,7 @@ export function plainOf(value: Value): unknown {
   return isDictionary(value) ? Object.fromEntries([...value].map(([key, entry]) => [key, plainOf(entry.value)])) : value;
 }
 
-function whyUnwritable(value: Value): string | undefined {
+export function whyUnwritable(value: Value): string | undefined {
   if (isUnknown(value)) return value.unknown;
   if (isList(value)) return value.map(whyUnwritable).find((why) => why !== undefined);
   if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));

@@ -33,6 +33,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'kubewright does not install this add-on',
   ],
   [/^kube_oidc_/, 'it has no effect unless kube_oidc_auth is true on the control planes'],
+  [/^(kubernetes_)?audit_webhook|^kube_webhook_/, 'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files'],
   [/^etcd_/, 'kubewright runs etcd as a static pod on each control plane. Set further flags in spec.controlPlane.etcd'],
   [/^ntp_/, 'kubewright does not set up time synchronization'],
   [/_dir$|^kube_(owner|cert_group)$/, 'kubewright uses fixed paths and owners'],

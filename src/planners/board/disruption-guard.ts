@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import type { Disruption } from '../../actions/disruption.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { Draft, Gate, TurnOnControlPlane } from './step-types.ts';
+import type { Draft, Gate, TurnOnControlPlane, ServingNode } from './step-types.ts';
 import { means } from './step-types.ts';
 
 /** What a step gets because of what it disrupts. */
@@ -48,8 +48,12 @@ export function guardOf({ id, turn, disrupts = [], ...draft }: Draft, pending: r
   return {
     takesDown,
     gates: [...(needsQuorum ? [quorumGate(turn)] : []), ...(needsOtherServer ? otherServerGates(turn) : [])],
-    first: all.has('etcd') ? [means({ kind: 'etcd-handed-over', node: turn.own.node })] : [],
+    first: [...(needsOtherServer ? addressHandover(turn.own) : []), ...(all.has('etcd') ? [means({ kind: 'etcd-handed-over', node: turn.own.node })] : [])],
   };
+}
+
+function addressHandover({ node, virtualAddress: address }: ServingNode): readonly Planned<Action>[] {
+  return address === undefined ? [] : [means({ kind: 'address-handed-over', node, address })];
 }
 
 function quorumGate({ own: { node, peerURL }, gateDeadlineMs }: TurnOnControlPlane): Gate {

@@ -61,6 +61,8 @@ export interface ServingNode {
   readonly server: Reported<'server'> | undefined;
   /** Undefined if the plan restarts no etcd member. */
   readonly peerURL?: string;
+  /** An address that it may hold for the whole cluster. */
+  readonly virtualAddress?: string;
 }
 
 /** The control plane on which a step takes its turn. `inTurn` sets it. */

@@ -18,7 +18,7 @@ interface Order {
 
 /**
  * Orders everything that disrupts. Each step waits for the previous one, so none follows one that has failed. A step on a control plane gets the gates for what it takes down, and
- * hands over the leadership of etcd before its member restarts (`disruption-guard.ts`).
+ * hands over the virtual address and the leadership of etcd before it restarts what they need (`disruption-guard.ts`).
  */
 export class Turns {
   readonly #board: DraftBoard;

@@ -52,6 +52,8 @@ export interface Milestones {
   readonly joins: StepsByNode;
   /** What the next control plane that joins or leaves must wait for. */
   readonly etcdSettled: readonly DraftNeed[];
+  /** After these, control planes that stay can hold the virtual address. */
+  readonly addressHeld: readonly StepHandle[];
   readonly labels: StepsByNode;
   /** Waits for the serving certificates of kubelets. */
   readonly certificates: StepsByNode;

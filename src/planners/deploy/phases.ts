@@ -18,6 +18,7 @@ import { serveApi } from './phases/serve-api.ts';
 import { settle } from './phases/settle.ts';
 import { switchKubeProxy } from './phases/switch-kube-proxy.ts';
 import { upgrade } from './phases/upgrade.ts';
+import { holdAddress } from './phases/hold-address.ts';
 
 /** Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile. */
 class Phases<Before extends object> {
@@ -51,6 +52,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(join)
     .next(rejoin)
     .next(finishNodes)
+    .next(holdAddress)
     .next(remove)
     .next(encryptSecrets)
     .next(settle)

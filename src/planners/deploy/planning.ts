@@ -90,7 +90,13 @@ export function apiServerOf({ node }: NodeContext): string {
 export function servingNodes(controlPlanes: readonly NodeContext[]): readonly ServingNode[] {
   return controlPlanes.map((context) => {
     const { name, address } = context.node;
-    return { node: name, server: parseReported('server', apiServerOf(context)), peerURL: peerURLOf(address.openFor(name)) };
+    const { virtualAddress } = context.wide;
+    return {
+      node: name,
+      server: parseReported('server', apiServerOf(context)),
+      peerURL: peerURLOf(address.openFor(name)),
+      ...(virtualAddress !== undefined && { virtualAddress }),
+    };
   });
 }
 

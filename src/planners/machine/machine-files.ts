@@ -69,5 +69,6 @@ export function policyFiles(rules: readonly FirewallRule[]): readonly NodeFile[]
 
 function conditionsOf(rule: RuleParts): string {
   if (rule.chain === 'forward') return `<${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}"/>`;
+  if (rule.port === undefined) return `<source address="${rule.range}"/><protocol value="vrrp"/>`;
   return `<source address="${rule.range}"/><port port="${rule.port}" protocol="${rule.protocol}"/>`;
 }

@@ -44,6 +44,7 @@ import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
 import { dataFolders, extraPackages, kernelSettings } from './system-actions.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
+import { keepalivedActions } from './keepalived-actions.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -152,6 +153,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     ...leftoverActions(planning, context),
     packagesGoal(planning, context, machine),
     ...extraPackages(context, family),
+    ...keepalivedActions(context, family),
     ...kernelActions(planning, context, traits),
     // Members get their rules in a step before all joins.
     ...(joinStateOf(planning, context) === 'joined' ? [] : firewallActions(planning, context)),

@@ -1,6 +1,6 @@
 import type { FactKey } from '../../plan/fact.ts';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
-import { clusterKey } from '../../facts/keys.ts';
+import { clusterKey, unitKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
 import { hostTraces } from '../../facts/join-state.ts';
@@ -23,12 +23,13 @@ import type { Draft } from '../board/step-types.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { RolloutRules } from '../maintenance/drain-drafts.ts';
 import { conditionsDraft, drainDraft } from '../maintenance/drain-drafts.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
 
 /** Probes for the machine of a node that leaves. */
-export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }];
+export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }, { probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }];
 
 /** The address of a node's member, as etcd knows it. The node's own report could name the member of another node. */
 const peerOf = (node: string): FactKey<View, string> =>
@@ -199,13 +200,14 @@ function planMember(board: DraftBoard, { node, hostId, health }: Removal, { need
   const peerURL = parseReported('server', board.read(undefined, peerOf(node)));
   if (peerURL === undefined) return undefined;
   const gates = [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }] as const;
+  const givenUp = board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active' ? [goal({ kind: 'address-given-up', node })] : [];
   const retirement: Draft = {
     id: `${node}/retire`,
     title: 'hand over leadership and stop the control plane',
     on: { hostId },
     needs: [...needs, ...after(drain)],
     gates,
-    actions: [goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) })],
+    actions: [...givenUp, goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) })],
   };
   const retired = isOrderly ? board.add(retirement) : undefined;
   const address = new URL(peerURL).hostname;

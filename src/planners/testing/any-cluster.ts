@@ -45,6 +45,9 @@ export interface ClusterEntry {
   readonly podSecurity?: 'baseline';
   readonly proxy?: object | undefined;
   readonly registries?: object;
+  readonly endpoint?: object;
+  /** Texts by their key below `spec.controlPlane.files`. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 const optional = <T>(value: T): Arbitrary<T | undefined> => fc.constantFrom(undefined, value);
@@ -114,7 +117,16 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
     spec: {
       kubernetes: { version },
       network: { plugin, podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16', ...(nodes.some((node) => node.ipv6Address !== undefined) && { ipv6: {} }) },
-      controlPlane: { certSANs, schedulable: entry.schedulable, apiServer: { extraArgs }, controllerManager, scheduler, etcd },
+      endpoint: entry.endpoint,
+      controlPlane: {
+        files: entry.files && Object.fromEntries(Object.keys(entry.files).map((key) => [key, `/${key}`])),
+        certSANs,
+        schedulable: entry.schedulable,
+        apiServer: { extraArgs },
+        controllerManager,
+        scheduler,
+        etcd,
+      },
       podSecurity,
       kubelet: { config: kubelet },
       kubeProxy: { mode: entry.kubeProxyMode, config: kubeProxy },
@@ -131,7 +143,8 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
 
 /** The cluster of a generated file. Throws if the file is not valid, which is a bug in the generator. */
 export function clusterOf(entry: ClusterEntry): Cluster {
-  const loaded = loadCluster(clusterFile(entry), 'cluster.yaml', { minors, home: '/home/ops' });
+  const readFile = (path: string) => ({ text: entry.files?.[path.slice(1)] ?? '', isSecret: false });
+  const loaded = loadCluster(clusterFile(entry), 'cluster.yaml', { minors, home: '/home/ops', readFile });
   if (!loaded.ok) throw new Error(loaded.problems.map(({ message }) => message).join('\n'));
   return loaded.cluster;
 }

@@ -43,6 +43,7 @@ interface Ranges {
 export interface PreflightInput {
   readonly wide: {
     readonly endpoint: { readonly host: string; readonly port: number };
+    readonly virtualAddress?: string;
     readonly proxy?: ClusterWide['proxy'];
     readonly dns?: ClusterWide['dns'];
     readonly machines?: ClusterWide['machines'];

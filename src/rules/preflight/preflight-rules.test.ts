@@ -16,6 +16,7 @@ import type { PreflightInput } from './preflight-input.ts';
 import { preflightFindings, preflightProbes, preflightRules } from './preflight-rules.ts';
 import { ipv6Cases } from '../testing/preflight-ipv6-cases.ts';
 import { systemPreflightCases } from '../testing/system-cases.ts';
+import { addressCases } from '../testing/access-cases.ts';
 
 const nothing = { findings: [], unknown: [] };
 
@@ -53,16 +54,26 @@ it("packages that a machine lacks are nobody's complaint where an archive for it
   expect(preflightFindings({ ...readyInput, packages })).toEqual(nothing);
 });
 
+it('a bundle has no keepalived, so control planes must have it', () => {
+  const input = { ...readyInput, packages: { from: { osId: 'debian', osVersion: '12' } }, wide: { ...readyInput.wide, virtualAddress: '10.0.0.100' } };
+  expect(preflightFindings(input).findings).toMatchObject(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ node, fix: expect.stringContaining('package keepalived') })));
+});
+
 describe('one wrong thing', () => {
-  it.each([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases])('%s', (...[, input, code, severity, node, evidence]) => {
-    const { findings, unknown: unseen } = preflightFindings(input);
-    expect(unseen).toEqual([]);
-    expect(findings.map((finding) => [finding.code, finding.severity, finding.node])).toEqual([[code, severity, node]]);
-    expect(findings[0]?.evidence.join('\n')).toContain(evidence);
-  });
+  it.each([...preflightCases, ...addressCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases])(
+    '%s',
+    (...[, input, code, severity, node, evidence]) => {
+      const { findings, unknown: unseen } = preflightFindings(input);
+      expect(unseen).toEqual([]);
+      expect(findings.map((finding) => [finding.code, finding.severity, finding.node])).toEqual([[code, severity, node]]);
+      expect(findings[0]?.evidence.join('\n')).toContain(evidence);
+    },
+  );
 
   it('is known for every rule', () => {
-    const fired = new Set([...preflightCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases].map(([, , code]) => code)).add('cluster-unhealthy');
+    const fired = new Set(
+      [...preflightCases, ...addressCases, ...distributionCases, ...leftoverCases, ...ipv6Cases, ...upgradeCases, ...systemPreflightCases].map(([, , code]) => code),
+    ).add('cluster-unhealthy');
     expect(preflightRules.map(({ code }) => code).filter((code) => !fired.has(code))).toEqual([]);
   });
 

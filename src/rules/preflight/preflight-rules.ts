@@ -74,6 +74,8 @@ import { runtimeDropped } from './runtime-dropped.ts';
 import { dataFolderProbes } from '../evidence/data-folders.ts';
 import { kubeadmCheck } from './kubeadm-check.ts';
 import { kubeletSettingOverridden } from './kubelet-setting-overridden.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { virtualAddressUnfit } from './virtual-address-unfit.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -94,6 +96,7 @@ export const preflightRules: readonly PreflightRule[] = [
   hostnameInvalid,
   resolverUnfit,
   endpointNameTaken,
+  virtualAddressUnfit,
   hostsFileRewritten,
   twinHostname,
   twinMachineId,
@@ -155,6 +158,8 @@ export const preflightProbes = [
   ...joinProbes,
   { probe: 'preflight' },
   ...dataFolderProbes,
+  { probe: 'package', name: 'keepalived' },
+  { probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT },
   { probe: 'file', path: '/etc/hosts', text: true },
   ...[...CLOUD_HOSTS_TEMPLATES, ...KUBELET_STATE_FILES].map((path) => ({ probe: 'file', path, text: false }) as const),
 ] as const satisfies readonly ProbeRequest[];

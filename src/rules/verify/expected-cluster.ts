@@ -4,6 +4,8 @@ import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { hasOwnDnsAddress } from '../../model/dns.ts';
 import type { DnsSettings } from '../../model/dns.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
+import type { ControlPlaneFile, FileSources } from '../../model/control-plane-files.ts';
+import { sha256 } from '../../util/sha256.ts';
 
 /** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
 export interface ExpectedNode {
@@ -18,6 +20,12 @@ export interface ExpectedNode {
 
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
 
+/** A file of the user on every control plane. */
+export interface ExpectedFile extends Pick<ControlPlaneFile, 'key'> {
+  readonly path: string;
+  readonly sha256: string;
+}
+
 /** The expected state. It comes only from the cluster file, and not from a planner. */
 export interface ExpectedCluster {
   readonly name: string;
@@ -27,6 +35,9 @@ export interface ExpectedCluster {
   readonly snapshotsEveryHours?: number;
   /** Where control planes upload their snapshots. */
   readonly uploadsTo?: string;
+  readonly virtualAddress?: string;
+  readonly externalHost?: string;
+  readonly files?: readonly ExpectedFile[] | 'unread';
   /** Absent if the file names none. */
   readonly kubeProxyMode?: KubeProxyMode;
   readonly isSchedulable?: true;
@@ -37,23 +48,43 @@ export interface ExpectedCluster {
   readonly registryCas?: Readonly<Record<string, string>>;
 }
 
-export function expectedOf({ wide, nodes }: Cluster): ExpectedCluster {
+export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedCluster {
   const cas = wide.registries.flatMap(({ name, ca }) => (ca === undefined ? [] : [[name, ca] as const]));
   return {
     name: wide.name,
     endpoint: { host: wide.endpoint.host, port: wide.endpoint.port },
     nodes: nodes.map(({ name, role, address, ipv6Address, labels, system }) => {
       const zone = labels.openFor(name)[ZONE_LABEL];
-      return { name, role, address: address.openFor(name), ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }), ...(zone !== undefined && { zone }), ...(system !== undefined && { system: system.openFor(name) }) };
+      return {
+        name,
+        role,
+        address: address.openFor(name),
+        ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }),
+        ...(zone !== undefined && { zone }),
+        ...(system !== undefined && { system: system.openFor(name) }),
+      };
     }),
     ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) && wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(cas.length > 0 && { registryCas: Object.fromEntries(cas) }),
+    ...expectedAccess(wide, fileSources),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
     ...(wide.backup?.upload !== undefined && { uploadsTo: wide.backup.upload.address }),
     ...(wide.kubeProxyMode !== undefined && { kubeProxyMode: wide.kubeProxyMode }),
     ...(wide.isSchedulable === true && { isSchedulable: true }),
     ...(wide.exposesMetrics === true && { exposesMetrics: true }),
   };
+}
+
+function expectedAccess(wide: Cluster['wide'], fileSources: Cluster['fileSources']): Pick<ExpectedCluster, 'virtualAddress' | 'externalHost' | 'files'> {
+  return {
+    ...(wide.virtualAddress !== undefined && { virtualAddress: wide.virtualAddress }),
+    ...(wide.external !== undefined && { externalHost: wide.external.host }),
+    ...(fileSources !== undefined && { files: fileSources === 'unread' ? fileSources : (wide.files ?? []).map((file) => expectedFile(file, fileSources)) }),
+  };
+}
+
+function expectedFile({ path, key, text }: ControlPlaneFile, { secrets }: FileSources): ExpectedFile {
+  return { path, sha256: sha256(text ?? secrets.get(path) ?? ''), ...(key !== undefined && { key }) };
 }
 
 export function controlPlanesOf({ nodes }: Pick<ExpectedCluster, 'nodes'>): readonly ExpectedNode[] {

@@ -12,8 +12,9 @@ import type { VerifyInput } from './verify-input.ts';
 import { identityFindings, identityProbes, identityRules, verifyFindings, verifyProbes, verifyRules } from './verify-rules.ts';
 import { settingCases } from '../testing/setting-cases.ts';
 import { systemCases } from '../testing/system-cases.ts';
+import { accessCases } from '../testing/access-cases.ts';
 
-const cases = [...identityCases, ...clusterCases, ...podViewCases, ...settingCases, ...systemCases];
+const cases = [...accessCases, ...identityCases, ...clusterCases, ...podViewCases, ...settingCases, ...systemCases];
 const healthyKubeProxy = { annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] };
 const nothing = { findings: [], unknown: [] };
 const lost = unknown('nobody answered');
@@ -71,7 +72,7 @@ describe('one broken thing', () => {
 describe('what could not be seen', () => {
   const blind: VerifyInput = {
     ...healthyInput,
-    expected: { ...healthyExpected, registryCas: { 'r.example.com': 'ca' }, isSchedulable: true, exposesMetrics: true },
+    expected: { ...healthyExpected, registryCas: { 'r.example.com': 'ca' }, isSchedulable: true, exposesMetrics: true, virtualAddress: '10.0.0.100', files: [] },
     snapshot: { hosts: {}, cluster: lost },
     reach: {},
     podView: lost,

@@ -48,6 +48,9 @@ import { nodeSettings } from './node-settings.ts';
 import { apiDown } from './api-down.ts';
 import { bareNodes, machineBare } from './machine-bare.ts';
 import { namespaceStuck } from './namespace-stuck.ts';
+import { controlPlaneFiles } from './control-plane-files.ts';
+import { endpointCertified } from './endpoint-certified.ts';
+import { virtualAddress } from './virtual-address.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -88,6 +91,9 @@ export const verifyRules: readonly VerifyRule[] = [
   etcdHealth,
   etcdSpace,
   proxyUpstreams,
+  virtualAddress,
+  endpointCertified,
+  controlPlaneFiles,
   replicasSpread,
   networkPolicies,
   kubeProxyMode,

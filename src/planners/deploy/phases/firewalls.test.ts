@@ -57,6 +57,14 @@ describe.each(firewalls)('with %s', (firewall) => {
     expect(changes['cp-2/prepare']?.add).toEqual([...kubelet, ...etcd, '6443/tcp from 0.0.0.0/0', ...rest]);
   });
 
+  it('control planes admit VRRP from each other while the cluster has a virtual address', () => {
+    const held = clusterOf({ ...plainEntry, machines: { firewall: 'open' }, endpoint: { virtualAddress: '10.0.0.100' } });
+    const vrrp = CONTROL_PLANES.map((address) => `vrrp from ${address}`);
+    const changes = changesIn(planOf(held, stock(held, firewall)));
+    expect([changes['cp-2/prepare'], changes['w-1/prepare']].map((change) => change?.add.filter((rule) => rule.startsWith('vrrp')))).toEqual([vrrp, []]);
+    expect(changesIn(planOf(cluster, running(held, firewall)))['cp-2/firewall-close']?.remove).toEqual(vrrp);
+  });
+
   it('the second run changes nothing', () => expect(planOf(cluster, deployed).steps).toEqual([]));
 
   it('a file without the key leaves the rules as they are', () => expect(planOf(clusterOf(plainEntry), deployed).steps).toEqual([]));

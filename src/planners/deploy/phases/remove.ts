@@ -15,10 +15,14 @@ export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTak
 /** Nodes leave for good when all others have joined. */
 export function remove(
   { planning, contexts, concerned, leaving }: Deployment,
-  reached: Takers & Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'removalBasis' | 'removed'>,
+  reached: Takers & Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'addressHeld' | 'removalBasis' | 'removed'>,
 ): Reached<'removed'> {
   const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
-  const order = { needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded), proxies: proxiesOf(reached, concerned), takers: podTakersOf(reached) };
+  const order = {
+    needs: after(...arrivalsOf(reached, concerned), ...reached.upgraded, ...reached.addressHeld),
+    proxies: proxiesOf(reached, concerned),
+    takers: podTakersOf(reached),
+  };
   const removed = [...reached.removed, ...planRemovals(planning.board, removals, { ...reached.removalBasis, ...order })];
   const members = reached.members.filter(({ node }) => !isRefused(reached.prepared.get(node.name)?.machine));
   planForgottenConnections(planning, { contexts, members }, removed, leaving.servers);

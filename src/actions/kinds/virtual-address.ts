@@ -1,0 +1,106 @@
+import { unitKey } from '../../facts/keys.ts';
+import { KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { readyAt } from '../../shell/readiness-shell.ts';
+import { limitWord } from '../../shell/time-limit.ts';
+import type { Kind, MeansKind } from '../kind.ts';
+import { withHost } from '../predict.ts';
+
+/** Another control plane holds the virtual address, if one can. It stays there, because no control plane takes it from a holder that works. */
+export interface AddressHandedOverAction {
+  readonly kind: 'address-handed-over';
+  readonly node: string;
+  readonly address: string;
+}
+
+/** A control plane that leaves no longer asks for the virtual address. */
+export interface AddressGivenUpAction {
+  readonly kind: 'address-given-up';
+  readonly node: string;
+}
+
+/** No machine in the network has the address yet. */
+export interface AddressFreeAction {
+  readonly kind: 'address-free';
+  readonly address: string;
+  readonly interface: string;
+}
+
+/** An API server answers at the virtual address, and this control plane has had the time to hear from its holder. */
+export interface AddressServedAction {
+  readonly kind: 'address-served';
+  readonly address: string;
+}
+
+const RESTART = command('systemctl', 'try-restart', VIRTUAL_ADDRESS_UNIT);
+const STOP = command('systemctl', 'stop', VIRTUAL_ADDRESS_UNIT);
+
+/** The first check of the API server, and three advertisements that do not come. A second holder appears within this time. */
+const ELECTION_SECONDS = 6;
+const SERVED_SECONDS = 60;
+/** The exit code of curl if nothing answers in time. */
+const SILENT = 28;
+
+const answersShell = (address: string): string => `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }`;
+
+export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
+  words: ({ node, address }) => `move ${address} to another control plane, if ${node} holds it`,
+  details: () => ({ command: RESTART }),
+  probes: () => [],
+  // keepalived announces its end, so another one takes over at once. If none can, the step goes on: it may be their repair.
+  script: ({ node, address }) => ({
+    shell: `holds() { [ -n "$(${command('ip', '-4', '-o', 'address', 'show', 'to', `${address}/32`)})" ]; }
+${answersShell(address)}
+if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; then
+  ${RESTART}
+  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} ${quote(`an API server at ${address}`)} answers && ! holds; then :; else printf '%s\\n' ${quote(`no other control plane has taken ${address} from ${node}`)}; fi
+fi`,
+    inputs: [],
+  }),
+};
+
+export const addressGivenUpKind: Kind<AddressGivenUpAction> = {
+  words: ({ node }) => `leave the virtual address to other control planes than ${node}`,
+  details: () => ({ command: STOP }),
+  probes: () => [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }],
+  progress: (_action, reading) => {
+    const fact = reading.read(unitKey(VIRTUAL_ADDRESS_UNIT));
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value.active === 'active' ? 'absent' : 'done';
+  },
+  script: () => ({ shell: STOP, inputs: [] }),
+  predict: (_action, view) =>
+    withHost(view, ({ units }) => {
+      const now = units[VIRTUAL_ADDRESS_UNIT];
+      return now === undefined ? {} : { units: { ...units, [VIRTUAL_ADDRESS_UNIT]: { ...now, active: 'inactive', mainPid: 0 } } };
+    }),
+};
+
+export const addressFreeKind: MeansKind<AddressFreeAction> = {
+  words: ({ address }) => `check that no machine has ${address}`,
+  details: ({ address, interface: name }) => ({ command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name) }),
+  probes: () => [],
+  // Some networks answer ARP for every address. So only a machine that also accepts or rejects a connection counts.
+  script: ({ address, interface: name }) => ({
+    shell: `${command('ip', 'neighbour', 'flush', 'to', address, 'dev', name)}
+${answersShell(address)}
+status=0; answers || status=$?
+mac=$(${command('ip', 'neighbour', 'show', 'to', address, 'dev', name)} | sed -n 's/.*lladdr \\([0-9a-f:]*\\).*/\\1/p')
+if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
+    inputs: [],
+  }),
+};
+
+export const addressServedKind: MeansKind<AddressServedAction> = {
+  words: ({ address }) => `wait until an API server answers at ${address}`,
+  details: ({ address }) => ({ command: readyAt(`${address}:${API_SERVER_PORT}`, '2') }),
+  probes: () => [],
+  lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
+  script: ({ address }) => ({
+    shell: `${answersShell(address)}
+is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) && [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
+kw_until ${SERVED_SECONDS} ${quote(`an API server at ${address}`)} is_served || { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
+    inputs: [],
+  }),
+};

@@ -1,0 +1,24 @@
+import { isWithinRange } from '../model/ranges.ts';
+import type { HostFacts } from './host-facts.ts';
+
+export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';
+/** SELinux lets keepalived write only files whose names begin like this. */
+export const KEEPALIVED_PID = '/run/keepalived-kubewright.pid';
+
+/** Names that are safe in keepalived's configuration. The kernel allows 15 characters. */
+const INTERFACE = /^\w[\w.-]{0,14}$/;
+
+type Addresses = Pick<HostFacts, 'addresses'>;
+
+export const holds = ({ addresses }: Addresses, address: string): boolean => addresses.some((each) => each.address === address);
+
+/** The interface with this address. */
+export function interfaceWith({ addresses }: Addresses, address: string): string | undefined {
+  return addresses.find((each) => each.address === address && INTERFACE.test(each.interface))?.interface;
+}
+
+/** The interface in whose network an address lies. The one with the node's own address comes first. */
+export function interfaceFor({ addresses }: Addresses, address: string, own: string): string | undefined {
+  const fitting = addresses.filter((each) => each.address !== address && INTERFACE.test(each.interface) && isWithinRange(address, `${each.address}/${each.prefixLength}`));
+  return (fitting.find((each) => each.address === own) ?? fitting[0])?.interface;
+}
