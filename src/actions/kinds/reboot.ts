@@ -57,7 +57,9 @@ export const kubeletBackKind: MeansKind<KubeletBackAction> = {
       // With the kubelet's own credentials, because a worker has no others.
       `ask() { command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS)} 2> /dev/null; }`,
       `is_back() { [ "$(ask)" = "$(cat ${BOOT_ID}) True" ]; }`,
-      `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back`,
+      `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {`,
+      `  printf 'this boot has the ID %s. Boot ID and readiness in the Node object: %s\\n' "$(cat ${BOOT_ID})" "$(ask || echo 'the API does not answer')"; exit 1`,
+      '}',
     ].join('\n'),
     inputs: [],
   }),
