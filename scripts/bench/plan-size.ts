@@ -1,8 +1,13 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { serialize } from 'node:v8';
 import { stringify } from 'yaml';
 import { defaultVersion, minors } from '../../src/catalogue/catalogue.ts';
 import type { Fleet } from '../../src/app/look/observe-fleet.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import type { Cluster } from '../../src/model/cluster.ts';
+import { runProgram } from '../../src/process/run-program.ts';
 import { applyOn, loadedOf, planFor } from '../../src/sim/deployment.ts';
 import { growWorld } from '../../src/sim/grow-world.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
@@ -17,6 +22,13 @@ const CONTROL_PLANES = 3;
 const PATTERN = `n-${CONTROL_PLANES + 1}`;
 const PER_BLOCK = 250;
 
+/** What machines have answered, by script and by name. */
+export type Answers = Map<string, Map<string, string>>;
+
+interface Figures extends Spent {
+  readonly memoryMb: number;
+}
+
 /**
  * Measures a `plan` without changes, on simulated machines that answer at once. The time includes planning the questions, reading the answers, and planning.
  * The answers are created before. Throws if the plan has steps.
@@ -25,27 +37,40 @@ export async function measurePlanSizes(): Promise<object> {
   const small = clusterOf(CONTROL_PLANES + 1);
   const world = new SimWorld(small, new VirtualClock());
   await applyOn(world, loadedOf(small));
-  const nodes: Record<string, Spent> = {};
+  const nodes: Record<string, Figures> = {};
   for (const size of SIZES) nodes[size] = await measure(world, clusterOf(size));
   return { runs: RUNS, nodes };
 }
 
-async function measure(small: SimWorld, cluster: Cluster): Promise<Spent> {
+async function measure(small: SimWorld, cluster: Cluster): Promise<Figures> {
   const loaded = loadedOf(cluster);
-  const fleet = remembering(new SimOperator(growWorld(small, cluster, PATTERN)).fleet);
+  const answers: Answers = new Map();
+  const fleet = remembering(new SimOperator(growWorld(small, cluster, PATTERN)).fleet, answers);
   const { plan, refused } = await planFor(loaded, fleet);
   if (plan.steps.length + refused.length > 0) throw new Error(`${plan.steps.length} steps are planned, ${refused.length} refused: ${plan.steps[0]?.id ?? refused[0]?.why}`);
-  return medianOf(RUNS, () => planFor(loaded, fleet));
+  return { ...(await medianOf(RUNS, () => planFor(loaded, fleet))), memoryMb: await memoryFor(cluster.nodes.length, answers) };
+}
+
+async function memoryFor(size: number, answers: Answers): Promise<number> {
+  const folder = await mkdtemp(join(tmpdir(), 'kubewright-bench-'));
+  try {
+    await writeFile(join(folder, 'answers'), serialize(answers));
+    const { stdout } = await runProgram(process.execPath, ['--import', 'tsx', join(import.meta.dirname, 'plan-memory.ts'), String(size), join(folder, 'answers')]);
+    return Number(stdout);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 }
 
 /** Machines that create their answers only once, so that kubewright is measured and not the simulation. */
-export function remembering(fleet: Fleet): Fleet {
+export function remembering(fleet: Fleet, answers: Answers = new Map()): Fleet {
   return new Map(
     [...fleet].map(([hostId, host]) => {
-      const answers = new Map<string, Promise<string>>();
-      const read: typeof host.read = (script, options) => {
-        const answer = answers.get(script) ?? host.read(script, options);
-        answers.set(script, answer);
+      const read: typeof host.read = async (script, options) => {
+        const ofScript = answers.get(script) ?? new Map<string, string>();
+        answers.set(script, ofScript);
+        const answer = ofScript.get(hostId) ?? (await host.read(script, options));
+        ofScript.set(hostId, answer);
         return answer;
       };
       return [hostId, { ...host, read }];

@@ -27,7 +27,7 @@ const deploymentFigures = z.object({ verifySeconds: z.number(), applyWithoutChan
 const sizeFigures = z.object({ clusters: z.array(z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), isVerified: z.boolean() })) });
 const cpuTime = z.object({ cpuMs: z.number() });
 const drainFigures = z.object({ runs: z.number(), pods: z.record(z.string(), z.object({ plan: cpuTime })), ratio: z.object({ plan: z.number(), drains: z.number() }) });
-const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.object({ wallMs: z.number() })) });
+const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.object({ wallMs: z.number(), memoryMb: z.number().optional() })) });
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
 
@@ -140,8 +140,12 @@ function sharing({ sent }: z.infer<typeof sharingFigures>): Measurement {
 
 function planSize({ runs, nodes: sizes }: z.infer<typeof planFigures>): Measurement {
   return {
-    rows: Object.entries(sizes).map(([count, { wallMs }]) => ({ ...row(`\`plan\` for ${count} nodes`, [wallMs / 1000]), runs })),
-    method: 'A cluster without a change. The nodes are simulated, so the time has no SSH in it.',
+    rows: Object.entries(sizes).flatMap(([count, { wallMs, memoryMb }]) => [
+      { ...row(`\`plan\` for ${count} nodes`, [wallMs / 1000]), runs },
+      ...(memoryMb === undefined ? [] : [{ what: `memory of \`plan\` for ${count} nodes`, median: `${memoryMb} MB`, runs: 1 }]),
+    ]),
+    method:
+      'A cluster without a change. The nodes are simulated, so the time has no SSH in it. The memory is the peak of a process that plans from recorded answers, without the processes of ssh.',
   };
 }
 
