@@ -6,6 +6,9 @@ BIN := node_modules/.bin
 TSX := $(BIN)/tsx
 # A commit, as in `make soak SINCE=main`.
 SINCE :=
+# For `make conformance`: network or all, and the file of a running cluster.
+SUITE := network
+CLUSTER :=
 SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
 # With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still run, but make prints no line of its own
 # if one of them fails. So the last line of `make test` is always its count. The programs that make starts must not inherit this mode.
@@ -17,7 +20,7 @@ RUN := @
 endif
 unexport MAKEFLAGS
 
-.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list bench build generate format lint clean
+.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list conformance bench build generate format lint clean
 
 help: ## print this list
 	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -45,6 +48,9 @@ soak: ## run long tests and measurements, for hours; continues where the last ru
 
 soak-list: ## list the long tests that are left, or that have not passed since SINCE=COMMIT
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(SINCE_FLAG)
+
+conformance: ## run upstream's network tests on a lab (Linux, root), or SUITE=all on CLUSTER=FILE
+	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
 
 bench: ## measure the start, large plans, and apply against a plain script; the figures go to bench/results/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/bench.ts
