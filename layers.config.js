@@ -34,6 +34,8 @@ export const layers = {
   lab: ['artifacts', 'hosts', 'process', 'shell', 'catalogue'],
   app: ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
   render: ['contract', 'app'],
+  // Runs in the browser. render: the words of the terminal. model: the quorum of etcd.
+  page: ['contract', 'render', 'model'],
   // Commands pass the results of `app/` to `render/`.
   // shell: quoting, for commands in messages.
   cli: ['contract', 'app', 'render', 'shell'],
@@ -59,6 +61,7 @@ export const packageOwners = {
   '@stricli/core': ['cli', 'main'],
   'age-encryption': ['app'],
   s3mini: ['app'],
+  preact: ['page'],
   '@clack/prompts': ['cli', 'main', 'render'],
 };
 

@@ -68,6 +68,7 @@ export default defineConfig({
         },
       },
       { test: { name: 'protocol', include: ['test/protocol/**/*.test.ts'], ...oneModuleGraph, testTimeout: MINUTE_MS / 2, hookTimeout: MINUTE_MS / 2 } },
+      { test: { name: 'browser', include: ['test/browser/**/*.test.ts'], ...oneModuleGraph, maxWorkers: 1, testTimeout: 2 * MINUTE_MS, hookTimeout: 2 * MINUTE_MS } },
       { test: { name: 'artifacts', chaiConfig, include: ['test/artifacts/**/*.test.ts'], testTimeout: 5 * MINUTE_MS, hookTimeout: LAB_TIMEOUT_MS } },
       { test: { name: 'e2e', include: ['test/e2e/**/*.test.ts'], ...onTheLab } },
       { test: { name: 'soak', include: ['test/soak/**/*.test.ts'], ...onTheLab, testTimeout: 60 * MINUTE_MS, hookTimeout: 60 * MINUTE_MS } },

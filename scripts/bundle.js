@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -11,6 +11,7 @@ const REQUIRE = "import { createRequire as createRequireOfBundle } from 'node:mo
  * @param {{ readonly root: string, readonly outDir: string, readonly packages: 'external' | 'bundle' }} options
  */
 export async function bundle({ root, outDir, packages }) {
+  await bundlePage(root, join(outDir, 'page'));
   const result = await build({
     absWorkingDir: root,
     entryPoints: { cli: join(root, 'src/main/cli.ts'), ...(packages === 'external' && { library: join(root, 'src/main/library.ts') }) },
@@ -28,6 +29,31 @@ export async function bundle({ root, outDir, packages }) {
     ...(packages === 'bundle' && { banner: { js: REQUIRE } }),
   });
   return result.metafile;
+}
+
+/**
+ * Bundles `src/page` for browsers, as `page.js` and `page.css`. The script ends with the licences of the packages in it, because every plan in HTML contains a copy.
+ * @param {string} root
+ * @param {string} outDir
+ */
+export async function bundlePage(root, outDir) {
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [
+      { in: join(root, 'src/page/main.tsx'), out: 'page' },
+      { in: join(root, 'src/page/styles/page.css'), out: 'page' },
+    ],
+    outdir: outDir,
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: 'es2023',
+    metafile: true,
+    logLevel: 'warning',
+  });
+  const packages = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
+  for (const folder of packages)
+    appendFileSync(join(outDir, 'page.js'), `/*! ${folder.replace(/.*\//, '')}\n${readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '')}*/\n`);
 }
 
 /**

@@ -16,8 +16,9 @@ let cache: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'launch-'));
   cache = join(root, 'node_modules/.cache/kubewright');
-  for (const directory of ['src/main', 'scripts', 'node_modules']) mkdirSync(join(root, directory), { recursive: true });
+  for (const directory of ['src/main', 'src/page/styles', 'scripts', 'node_modules']) mkdirSync(join(root, directory), { recursive: true });
   for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/bundle.js']) writeFileSync(join(root, file), '{}');
+  for (const file of ['src/page/main.tsx', 'src/page/styles/page.css']) writeFileSync(join(root, file), '');
   writeFileSync(join(root, 'src/main/cli.ts'), "process.stdout.write('started');");
   symlinkSync(join(HERE, '../node_modules/esbuild'), join(root, 'node_modules/esbuild'));
 });

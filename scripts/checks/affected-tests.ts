@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 
 /** Tests without lab machines and built artifacts: the projects `unit` and `protocol`. */
-const QUICK_TEST = /^(?!test\/(e2e|soak|artifacts)\/).*\.test\.ts$/;
+const QUICK_TEST = /^(?!test\/(e2e|soak|artifacts|browser)\/).*\.test\.ts$/;
 const CODE = /\.(ts|js|mjs)$/;
 /** Types do not exist when a test runs. The type check covers them. */
 const TYPE_IMPORT = /^(import|export) type [^;]*;/gm;

@@ -19,6 +19,8 @@ const cached = (name: string): string => `node_modules/.cache/${name}`;
 const script = (name: string, ...args: string[]): readonly [string, ...string[]] => [bin('tsx'), `scripts/${name}.ts`, ...args];
 
 const types: Check = { name: 'types', command: [bin('tsc'), '-p', '.'] };
+/** The page has the types of a browser, which the rest must not see. */
+const pageTypes: Check = { name: 'types of the page', command: [bin('tsc'), '-p', 'src/page'] };
 
 /** The longest checks come first, so that two at a time end early. */
 const fast: Tier = {
@@ -28,6 +30,8 @@ const fast: Tier = {
     { name: 'unit', vitestProject: 'unit' },
     types,
     { name: 'protocol', vitestProject: 'protocol' },
+    { name: 'browser', vitestProject: 'browser' },
+    pageTypes,
     { name: 'dead code', command: [bin('knip'), '--no-progress', '--cache', '--cache-location', cached('knip')] },
     {
       name: 'layers',
@@ -86,11 +90,12 @@ export const soakTiers: readonly Tier[] = [sweep, readyAll, artifacts, soak];
 
 /** The checks of `make test-changed`. Without files, each of these programs would take all files. */
 export function changedTier(files: readonly string[], tests: readonly string[]): Tier {
-  const code = files.filter((path) => /\.(ts|js|mjs)$/.test(path));
+  const code = files.filter((path) => /\.(tsx?|js|mjs)$/.test(path));
   const isProtocol = (path: string): boolean => path.startsWith('test/protocol/');
   const over = (paths: readonly string[], check: Check): readonly Check[] => (paths.length === 0 ? [] : [check]);
   const project = (name: string, paths: readonly string[]): readonly Check[] => over(paths, { name, vitestProject: name, files: paths });
   const unit = tests.filter((path) => !isProtocol(path));
+  const ofPage = files.filter((path) => /^(src\/page|src\/cli\/page|test\/browser)\//.test(path));
   return {
     name: 'changed',
     atOnce: 2,
@@ -98,6 +103,8 @@ export function changedTier(files: readonly string[], tests: readonly string[]):
       ...project('unit', unit),
       types,
       ...project('protocol', tests.filter(isProtocol)),
+      ...over(ofPage, { name: 'browser', vitestProject: 'browser' }),
+      ...over(ofPage, pageTypes),
       ...over(code, { name: 'lint', command: [bin('oxlint'), '--no-error-on-unmatched-pattern', ...code] }),
       ...over(files, { name: 'format', command: [bin('oxfmt'), '--check', '--no-error-on-unmatched-pattern', ...files] }),
     ],

@@ -23,6 +23,8 @@ import { restoreCommand } from './etcd/restore-command.ts';
 import { rotateCommands } from './keys/rotate-command.ts';
 import { schemaCommand } from './deploy/schema-command.ts';
 import { statusCommand } from './inspect/status-command.ts';
+import { diagnoseCommand } from './inspect/diagnose-command.ts';
+import { uiCommand } from './page/ui-command.ts';
 import { verifyCommand } from './inspect/verify-command.ts';
 import { versionsCommand } from './inspect/versions-command.ts';
 import { osCommands } from './maintenance/maintenance-commands.ts';
@@ -49,6 +51,8 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
       os: osCommands,
       status: statusCommand,
       verify: verifyCommand,
+      ui: uiCommand,
+      diagnose: diagnoseCommand,
       versions: versionsCommand,
       certs: certsCommands,
       backup: backupCommands,

@@ -18,6 +18,8 @@ export interface CliContext extends CommandContext {
   readonly terminal: Terminal;
   readonly interruption: Interruption;
   readonly verbs: Verbs;
+  /** Of kubewright. */
+  readonly version: string;
   /** Asks a yes-or-no question on the terminal. False if the user cancels it. */
   readonly ask: (question: string) => Promise<boolean>;
   /** Asks for a secret on the terminal, without showing the input. Undefined if the user cancels. */

@@ -25,6 +25,8 @@ describe('help', () => {
         kubewright os update ...
         kubewright status
         kubewright verify
+        kubewright ui
+        kubewright diagnose
         kubewright versions
         kubewright certs list|renew|rotate-ca|rotate-sa-key ...
         kubewright backup create|list|verify ...
@@ -66,6 +68,8 @@ describe('help', () => {
         os          maintain the operating system of the nodes
         status      show the current state of the cluster
         verify      check the running cluster against the cluster file
+        ui          show the cluster, the plan and the runs in a browser
+        diagnose    write one archive for a bug report
         versions    list the releases of Kubernetes, and what the cluster runs
         certs       list and renew the certificates of every node, and replace the CAs and the service account key
         backup      write and check encrypted backups of the cluster
@@ -191,7 +195,7 @@ describe('help', () => {
   });
 
   it.each([
-    ['plan', '  -f --file FILE                  cluster file, or - for standard input [default = cluster.yaml]'],
+    ['plan', '  -f --file FILE                       cluster file, or - for standard input [default = cluster.yaml]'],
     ['plan', '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]'],
     ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
     ['reset', '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE=NAME]... [--yes]'],
@@ -230,7 +234,7 @@ describe('a wrong command line', () => {
     ['lab up --control-plane 1', 'unknown flag --control-plane', 'did you mean --control-planes? see kubewright lab up --help'],
     ['plan --allow remove=w-1', 'unknown flag --allow', 'plan changes nothing and needs no consent. Pass --allow to kubewright apply'],
     ['plan -x', 'unknown flag -x', 'see kubewright plan --help'],
-    ['plan -o yaml', '--output takes text, json or markdown, not "yaml"', 'see kubewright plan --help'],
+    ['plan -o yaml', '--output takes text, json, markdown or html, not "yaml"', 'see kubewright plan --help'],
     ['lab up --workers many', '--workers "many": write a whole number', 'see kubewright lab up --help'],
     ['lab up --workers -1', '--workers "-1": write a whole number', 'see kubewright lab up --help'],
     ['lab start', 'MACHINE is missing', 'see kubewright lab start --help'],

@@ -38,7 +38,7 @@ export async function runCli(given: readonly string[], { streams, interruption, 
   const forCommand = ({ prefix }: { readonly prefix: readonly string[] }): CliContext => {
     command = prefix;
     const asking = { ask: (question: string) => ask(harmless(question)), askSecret: (question: string) => askSecret(harmless(question)) };
-    return { process, terminal, interruption, verbs, ...asking, takeVariable };
+    return { process, terminal, interruption, verbs, version, ...asking, takeVariable };
   };
   const application = buildCli({ name: NAME, version, text });
   if (argv[0] === COMPLETE_COMMAND) {

@@ -60,7 +60,7 @@ export function terminalOf(argv: readonly string[], { stdin, stdout, stderr, env
 export function withSpacedOutput(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   return argv.flatMap((word, index) => {
-    const attached = end === -1 || index < end ? /^-o=?(json|text|markdown)$/.exec(word)?.[1] : undefined;
+    const attached = end === -1 || index < end ? /^-o=?(json|text|markdown|html)$/.exec(word)?.[1] : undefined;
     return attached === undefined ? [word] : ['-o', attached];
   });
 }

@@ -83,9 +83,30 @@ const workloads = z.array(nodeWorkloadsSchema).readonly().optional().describe('w
 /** Not part of the digest, because live objects change during a run. The steps have the digests of the add-ons' files. */
 const addons = z.array(addonChangeSchema).readonly().optional().describe('changes of add-ons, compared with their live objects; absent if there are none');
 
-export const planSchema = z.strictObject({ ...headerOf('Plan'), digest, ...body, sendsBytes, sharesBytes, stages, changes, addons, allow, workloads });
+/** Not part of the digest, because it comes from the journals on this workstation. */
+const estimate = z.strictObject({
+  durationMs: z.number().nonnegative().describe('without the checks after the run'),
+  runs: z.int().positive().describe('earlier runs that it comes from'),
+  unknownSteps: z.int().nonnegative().describe('steps that never ran; they count as no time'),
+  stepsMs: z.record(z.string(), z.number().nonnegative()).readonly().describe('by the id of the step'),
+});
+
+export const planSchema = z.strictObject({
+  ...headerOf('Plan'),
+  digest,
+  ...body,
+  sendsBytes,
+  sharesBytes,
+  stages,
+  changes,
+  addons,
+  allow,
+  workloads,
+  estimate: estimate.optional(),
+});
 
 export type PlanJson = z.infer<typeof planSchema>;
+export type EstimateJson = z.infer<typeof estimate>;
 export type ChangeJson = z.infer<typeof change>;
 export type PlanStepJson = PlanJson['steps'][number];
 export type PlanActionJson = PlanStepJson['actions'][number];

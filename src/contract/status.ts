@@ -102,7 +102,15 @@ export const statusSchema = z.strictObject({
   time: z.iso.datetime(),
   kubernetes: z.string().nullable().describe('version of the API server that answered'),
   via: z.string().nullable().describe('control plane that reported the state of the cluster'),
-  endpoint: z.strictObject({ server: z.string(), apiServers: z.array(z.string()).readonly().describe('ready ones, by node name or address') }),
+  endpoint: z.strictObject({
+    server: z.string(),
+    apiServers: z.array(z.string()).readonly().describe('ready ones, by node name or address'),
+    virtualAddress: z
+      .strictObject({ address: z.string(), heldBy: z.array(z.string()).readonly().describe('machines that answered and have it; one is right') })
+      .optional()
+      .describe('absent if the cluster file has none'),
+    external: z.string().optional().describe('from the cluster file: HOST:PORT'),
+  }),
   nodes: z.array(node).readonly(),
   etcd: z.array(member).readonly(),
   addons: z.array(addon).readonly().optional().describe('charts and manifests; absent if there are none, or if the API does not answer'),

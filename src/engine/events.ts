@@ -17,18 +17,20 @@ export type EventBody =
       readonly type: 'run.started';
       readonly runId?: string;
       readonly command?: string;
+      /** The process, as in its locks. */ readonly owner?: string;
       readonly steps: number;
       /** About how much the workstation sends to nodes. */ readonly sendsBytes?: number;
       /** About how much nodes send to each other. */ readonly sharesBytes?: number;
+      /** About how long the run takes. */ readonly leftMs?: number;
     }
   | (OfStep & { readonly type: 'step.waiting'; readonly why: string; /** The step fails after this time. */ readonly mostMs?: number })
   | (OfStep & { readonly type: 'gate.judged'; readonly gate: number; readonly open: boolean; readonly why?: string; readonly details?: readonly string[] })
-  | (OfStep & { readonly type: 'step.started' })
+  | (OfStep & { readonly type: 'step.started'; /** The step whose end let this one begin. */ readonly after?: string })
   | (OfStep & { readonly type: 'action.started'; readonly action: number; readonly what?: string; readonly usualMs?: number; readonly mostMs?: number })
   | (OfStep & { readonly type: 'action.finished'; readonly action: number })
   | (OfStep & { readonly type: 'action.output'; readonly action: number; readonly line: string })
   | (OfStep & { readonly type: 'transfer.progressed'; readonly sentBytes: number; readonly totalBytes: number })
-  | (OfStep & { readonly type: 'step.finished'; readonly durationMs: number })
+  | (OfStep & { readonly type: 'step.finished'; readonly durationMs: number; /** About how long the run still takes. */ readonly leftMs?: number })
   | (OfStep & {
       readonly type: 'step.failed';
       readonly code: string;

@@ -27,6 +27,8 @@ export interface StepContext<A, G> {
   readonly gateEveryMs: number;
   readonly deadlineMs: (gate: G) => number;
   readonly onStarted: () => void;
+  /** The step whose end let this one begin. */
+  readonly after: string | undefined;
 }
 
 /** Checks the step's gates, runs its actions on the host, and stores the slots that they provide. Emits all events of the step except its end. */
@@ -59,9 +61,9 @@ async function explainFailure<A, G>(step: Step<A, G>, hostId: HostId, error: App
   return abortable(look, signal, () => error).catch(() => error);
 }
 
-function tellStarted<A, G>(step: Step<A, G>, hostId: HostId, { onStarted, emit }: StepContext<A, G>): void {
+function tellStarted<A, G>(step: Step<A, G>, hostId: HostId, { onStarted, emit, after }: StepContext<A, G>): void {
   onStarted();
-  emit({ type: 'step.started', step: step.id, title: step.title, node: hostId });
+  emit({ type: 'step.started', step: step.id, title: step.title, node: hostId, ...(after !== undefined && { after }) });
 }
 
 function openGates<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<'open' | 'stopped'> {

@@ -10,7 +10,7 @@ import { isCleaner } from './scheduler.ts';
 import { Scoreboard } from './scoreboard.ts';
 import { mayNotStart, stageOf, stopReason } from './stop.ts';
 
-export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted'> {
+export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted' | 'after'> {
   readonly parallel: number;
   readonly moves: typeof nextMoves;
 }
@@ -24,6 +24,8 @@ export class Run<A, G> {
   readonly #down = new Set<string>();
   readonly #awaited = new Map<string, readonly HostId[]>();
   #running = 0;
+  /** Steps start only when another one ends, so this one is what a new step has waited for. */
+  #lastEnded: string | undefined;
   /** The error that `emit` threw. No more steps start, and the run ends with it. */
   #defect: { readonly error: unknown } | undefined;
   #wake: () => void = () => undefined;
@@ -90,6 +92,7 @@ export class Run<A, G> {
   }
 
   async #runOn(step: Step<A, G>, given: HostId | undefined): Promise<void> {
+    const after = this.#lastEnded;
     const hostId = given ?? (await this.#pickHost(step));
     if (hostId === undefined) return;
     const { clock } = this.#context;
@@ -98,7 +101,8 @@ export class Run<A, G> {
       beganMs = clock.now();
       this.#board.began();
     };
-    const end = await runStep(step, hostId, { ...this.#context, onStarted });
+    const end = await runStep(step, hostId, { ...this.#context, onStarted, after });
+    this.#lastEnded = step.id;
     this.#busy.delete(hostId);
     this.#settle(step, hostId, { ...end, durationMs: clock.now() - beganMs });
   }

@@ -3,6 +3,7 @@ import { parseConsent } from '../app/consents/consent-words.ts';
 import type { DeployRequest } from '../app/deploy/deploy-operation.ts';
 import { deployOperation } from '../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
+import { estimated } from '../app/flow/estimated.ts';
 import { PREVIEW } from '../app/flow/purpose.ts';
 import type { OperationEnd, Requester } from '../app/flow/run-operation.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
@@ -20,7 +21,7 @@ import { openCluster } from './clusters.ts';
 export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}): Promise<PlanResult> {
   return call(options, async (running) => {
     await using open = await openCluster(verbs, cluster, running, 'plan');
-    return planResultOf(await deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs).plan());
+    return planResultOf(await estimated(deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs), verbs).plan());
   });
 }
 
@@ -31,7 +32,9 @@ export function apply(verbs: Verbs, cluster: Cluster, options: ApplyOptions = {}
     await using open = await openCluster(verbs, cluster, running, 'run');
     const operation = deployOperation(open.loaded, { ...requestOf(open, running, options), purpose, verify, reviewed: reviewed && checkedPlan(reviewed) }, verbs);
     const { applyCluster } = await verbs.apply();
-    return applyResultOf(await runOperation(operation, requesterOf(running, options), { fleet: open.fleet, signal: running.signal, hardSignal: running.hardSignal, applyCluster }));
+    return applyResultOf(
+      await runOperation(estimated(operation, verbs), requesterOf(running, options), { fleet: open.fleet, signal: running.signal, hardSignal: running.hardSignal, applyCluster }),
+    );
   });
 }
 

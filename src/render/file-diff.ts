@@ -21,7 +21,7 @@ export function renderFileEdit({ path, edited }: EditedFile, paint: Paint): stri
 }
 
 /** The content as far as the plan knows it. Values that exist only during the run are replaced by their names. */
-function contentText(content: ContentJson, texts: PlanJson['texts']): string {
+export function contentText(content: ContentJson, texts: PlanJson['texts']): string {
   if ('slot' in content) return `‹${content.shown}›\n`;
   return content.map((part) => ('text' in part ? (texts[part.text] ?? `‹text ${part.text}›`) : `‹${part.shown}›`)).join('');
 }
@@ -32,7 +32,7 @@ function note({ before, isNew }: PlanFileJson, after: string): string {
   return isNew === false && before === undefined ? '  (current content unknown)' : '';
 }
 
-function diffLines(before: string, after: string): readonly string[] {
+export function diffLines(before: string, after: string): readonly string[] {
   const { hunks } = structuredPatch('', '', before, after, undefined, undefined, { context: CONTEXT_LINES });
   // A new file has only one hunk, so its header says nothing.
   return hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [...(before === '' ? [] : [`@@ -${oldStart},${oldLines} +${newStart},${newLines} @@`]), ...lines]);

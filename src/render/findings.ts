@@ -20,7 +20,7 @@ export function renderReport(report: ReportJson, paint: Paint): string {
 const headOf = ({ severity, code, node, title, why }: FindingJson): readonly unknown[] | undefined => (node === undefined ? undefined : [severity, code, title, why]);
 
 /** Groups entries with the same key, at the position of the first one. */
-function groupsOf<T>(entries: readonly T[], keyOf: (entry: T) => readonly unknown[] | undefined): readonly (readonly [T, ...T[]])[] {
+export function groupsOf<T>(entries: readonly T[], keyOf: (entry: T) => readonly unknown[] | undefined): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<unknown, [T, ...T[]]>();
   for (const entry of entries) {
     const key = keyOf(entry);
@@ -48,7 +48,7 @@ function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint:
 }
 
 /** Lines that all nodes share appear as they are. If the lines differ, each starts with the names of its nodes. */
-function byNode(findings: readonly FindingJson[], linesOf: (finding: FindingJson) => readonly string[]): readonly string[] {
+export function byNode(findings: readonly FindingJson[], linesOf: (finding: FindingJson) => readonly string[]): readonly string[] {
   const groups = groupsOf(findings, linesOf);
   return groups.flatMap((group) => linesOf(group[0]).map((line) => `${groups.length === 1 ? '' : `${nodesOf(group)}: `}${line}`));
 }

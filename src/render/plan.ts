@@ -1,6 +1,7 @@
 import type { PlanActionJson, PlanJson, PlanStepJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 import { addonLines } from './addon-changes.ts';
+import { estimateWords } from './estimate-words.ts';
 import { fileLines } from './file-diff.ts';
 import type { Paint } from './paint.ts';
 import type { Place } from './plan-places.ts';
@@ -34,8 +35,9 @@ export function renderPlan(plan: PlanJson, { paint, ownValues = {}, nothing = 't
 function summary(plan: PlanJson, nothing: string): string {
   const { steps } = plan;
   if (steps.length === 0) return `nothing to do: 0 steps, ${nothing}`;
+  const takes = plan.estimate === undefined ? '' : `, takes ${estimateWords(plan.estimate)}`;
   const nodes = new Set(steps.flatMap(({ on }) => ('lane' in on ? [on.lane] : [])));
-  return `${count(steps.length, 'step')} ${nodes.size === 0 ? 'through any healthy control plane' : `on ${count(nodes.size, 'node')}`}${sendsWords(plan)}`;
+  return `${count(steps.length, 'step')} ${nodes.size === 0 ? 'through any healthy control plane' : `on ${count(nodes.size, 'node')}`}${sendsWords(plan)}${takes}`;
 }
 
 function heading(group: readonly [Place, ...Place[]], paint: Paint): string {

@@ -2,6 +2,7 @@ import type { EventFields } from '../contract/event.ts';
 import { count } from '../util/count.ts';
 import { OWN_WARNING, OWN_WORDS, PODS_STAY } from '../util/own-words.ts';
 import { formatDuration } from './duration.ts';
+import { timeLeftWords } from './estimate-words.ts';
 import type { Part } from './fit.ts';
 import { fitLine, padTo } from './fit.ts';
 import type { Paint } from './paint.ts';
@@ -25,7 +26,8 @@ export function liveLines(state: ProgressState, nowMs: number, { screen, paint }
   const steps = [...state.live.values()].sort((a, b) => a.sinceMs - b.sinceMs);
   const shown = steps.slice(0, Math.max(1, screen.rows - RESERVED_ROWS));
   const width = Math.max(...shown.map(({ node }) => node.length));
-  const sum = `${state.ended} of ${count(state.steps, 'step')}, ${formatDuration(nowMs - state.sinceMs)}${steps.length > shown.length ? `, ${steps.length - shown.length} more active nodes` : ''}${totalWords(state)}`;
+  const times = [formatDuration(nowMs - state.sinceMs), timeLeftWords(state.endMs, nowMs) ?? []].flat().join(', ');
+  const sum = `${state.ended} of ${count(state.steps, 'step')}, ${times}${steps.length > shown.length ? `, ${steps.length - shown.length} more active nodes` : ''}${totalWords(state)}`;
   return [...shown.map((step) => fitLine(liveParts(step, nowMs, { width, paint }), screen.columns - 1)), fitLine([{ text: `  ${sum}`, paint: paint.dim }], screen.columns - 1)];
 }
 
@@ -70,7 +72,9 @@ export function plainLines(event: EventFields, paint: Paint): readonly string[] 
   if (event.type === 'step.started') return [line(paint.cyan, 'started', event)];
   if (event.type === 'step.waiting') return [line(paint.cyan, 'waiting', event, event.mostMs === undefined ? event.why : `${event.why} (up to ${formatDuration(event.mostMs)})`)];
   if (event.type === 'action.output' && event.line.startsWith(AWAITED)) return [line(paint.cyan, 'waiting', event, event.line.slice(AWAITED.length))];
-  return lastingLines(event, paint);
+  // A log has no last line that could show the time left.
+  const left = event.type === 'step.finished' ? timeLeftWords(event.leftMs, 0) : undefined;
+  return lastingLines(event, paint).map((text) => (left === undefined ? text : `${text}  (${left})`));
 }
 
 function line(color: (text: string) => string, mark: string, { node, title }: { readonly node?: string | undefined; readonly title: string }, rest = ''): string {

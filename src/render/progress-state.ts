@@ -35,6 +35,8 @@ export interface ProgressState {
   readonly transfers: ReadonlyMap<string, TransferProgress>;
   /** About how much the nodes get, from the workstation and from each other. */
   readonly expectedBytes: number;
+  /** When the run is expected to end. */
+  readonly endMs?: number | undefined;
 }
 
 export const initialProgress: ProgressState = { sinceMs: 0, steps: 0, ended: 0, live: new Map(), transfers: new Map(), expectedBytes: 0 };
@@ -43,12 +45,12 @@ export const initialProgress: ProgressState = { sinceMs: 0, steps: 0, ended: 0, 
 export function reduceProgress(state: ProgressState, event: EventFields): ProgressState {
   switch (event.type) {
     case 'run.started':
-      return { ...initialProgress, sinceMs: Date.parse(event.time), steps: event.steps, expectedBytes: expectedBytes(event) };
+      return { ...initialProgress, sinceMs: Date.parse(event.time), steps: event.steps, expectedBytes: expectedBytes(event), endMs: expectedEnd(event) };
     case 'run.finished':
       return { ...state, live: new Map() };
     case 'step.finished':
     case 'step.failed':
-      return { ...state, ended: state.ended + 1, live: without(state.live, event.step) };
+      return { ...state, ended: state.ended + 1, live: without(state.live, event.step), endMs: expectedEnd(event) };
     case 'step.skipped':
       return { ...state, live: without(state.live, event.step) };
     case 'gate.judged':
@@ -66,6 +68,11 @@ export function reduceProgress(state: ProgressState, event: EventFields): Progre
     case 'action.finished':
       return state;
   }
+}
+
+/** When the run is expected to end, according to one event. */
+export function expectedEnd(event: EventFields): number | undefined {
+  return 'leftMs' in event && event.leftMs !== undefined ? Date.parse(event.time) + event.leftMs : undefined;
 }
 
 const isOfWait = (line: string): boolean => line.startsWith(OWN_WORDS) && !line.startsWith(OWN_WARNING);

@@ -2,6 +2,7 @@ import type { StatusJson, StatusNodeJson } from '../contract/status.ts';
 import { count } from '../util/count.ts';
 import { megabytes } from '../util/megabytes.ts';
 import { formatAge } from './duration.ts';
+import { nodeStateWords } from './node-state.ts';
 import type { Paint } from './paint.ts';
 import { renderTable } from './table.ts';
 
@@ -44,11 +45,16 @@ function isStarting(nodes: readonly StatusNodeJson[]): boolean {
 function headOf({ cluster, time, kubernetes, via, endpoint, nodes }: StatusJson, paint: Paint): string {
   const seen = via === null ? paint.yellow(isStarting(nodes) ? 'the API does not answer yet' : 'the API does not answer') : `Kubernetes ${kubernetes ?? ''}, reported by ${via}`;
   const servers = via === null ? '' : `; API servers: ${endpoint.apiServers.join(', ') || paint.red('none')}`;
-  return `cluster ${paint.bold(cluster)} at ${time}: ${seen}\nendpoint ${endpoint.server}${servers}\n`;
+  return `cluster ${paint.bold(cluster)} at ${time}: ${seen}\nendpoint ${endpoint.server}${servers}\n${outsideLines(endpoint, paint)}`;
+}
+
+function outsideLines({ virtualAddress, external }: StatusJson['endpoint'], paint: Paint): string {
+  const holders = virtualAddress?.heldBy.length === 1 ? virtualAddress.heldBy.join() : paint.red(virtualAddress?.heldBy.join(' and ') || 'no reachable node');
+  return `${virtualAddress === undefined ? '' : `virtual address ${virtualAddress.address} on ${holders}\n`}${external === undefined ? '' : `external name ${external}\n`}`;
 }
 
 function nodesTable({ nodes, via }: StatusJson, paint: Paint): string {
-  const rows = nodes.map((node) => [node.name, node.role, stateOf(node, via !== null), node.address ?? '', expiryOf(node)]);
+  const rows = nodes.map((node) => [node.name, node.role, nodeStateWords(node, via !== null).join(', '), node.address ?? '', expiryOf(node)]);
   const returned = nodes.filter(({ inFile, reached }) => !inFile && reached);
   const advice = returned.map(({ name, address }) => `wipe the machine of ${name} with kubewright reset --node ${name}=${address ?? 'ADDRESS'}\n`);
   return [renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint), ...advice, ...rebootLines(nodes)].join('');
@@ -60,33 +66,6 @@ function rebootLines(nodes: readonly StatusNodeJson[]): readonly string[] {
   const reasons = [...new Set(nodes.flatMap(({ rebootFor = [] }) => rebootFor))];
   const words = `${reasons.slice(0, SHOWN_REASONS).join(', ')}${reasons.length > SHOWN_REASONS ? ' and more' : ''}`;
   return reasons.length === 0 ? [] : [`a reboot is due for ${words}. Next: kubewright node reboot --all --if-needed\n`];
-}
-
-/** Services that a node needs to run pods. The table of versions shows which others are stopped. */
-const SERVICES: readonly string[] = ['kubelet', 'containerd', 'api-proxy'];
-
-/** The state as `kubectl get nodes` shows it, then the problems of the node and its machine. */
-function stateOf(status: StatusNodeJson, isApiSeen: boolean): string {
-  const { ready, schedulable, conditions, reached, slow, inFile } = status;
-  const node = ready === null ? (isApiSeen ? 'not in the cluster' : 'unknown') : ready ? 'Ready' : 'NotReady';
-  return [
-    node,
-    ...(schedulable === false ? ['SchedulingDisabled'] : []),
-    ...conditions,
-    ...(status.rebootFor === undefined ? [] : ['waits for a reboot']),
-    ...(ready === null ? [] : causesOf(status)),
-    ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),
-    ...(reached || !inFile ? [] : [slow === true ? 'machine slow' : 'machine unreachable']),
-  ].join(', ');
-}
-
-const REASONS = { silent: 'kubelet does not report', network: 'network plugin is not ready' } as const;
-
-/** What the cluster sees counts only if the machine shows no cause. */
-function causesOf({ components, notReadyBecause, reached, inFile }: StatusNodeJson): readonly string[] {
-  const stopped = components.filter(({ name, running }) => running === false && SERVICES.includes(name)).map(({ name }) => `${name} is stopped`);
-  const isExplained = stopped.length > 0 || (inFile && !reached);
-  return isExplained || notReadyBecause === undefined ? stopped : [REASONS[notReadyBecause]];
 }
 
 function expiryOf({ firstToExpire: first }: StatusNodeJson): string {

@@ -4,6 +4,7 @@ import { nameRanges } from '../util/name-ranges.ts';
 import { addonLines } from './addon-changes.ts';
 import { changeRows } from './change-rows.ts';
 import type { Row } from './change-rows.ts';
+import { estimateBasisWords, estimateWords } from './estimate-words.ts';
 import { harmlessValue } from './harmless.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
@@ -35,6 +36,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
     ...workRows(plan.steps, new Set(members)),
     ...restartRows(plan.steps, new Set(members)),
     ...workloadRows(plan.workloads ?? []),
+    ...(plan.estimate === undefined ? [] : [{ label: 'takes', work: [`${estimateWords(plan.estimate)}, ${estimateBasisWords(plan.estimate)}`] }]),
     ...(consents.length === 0 ? [] : [{ label: 'apply needs', work: consents }]),
   ];
   const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));

@@ -5,7 +5,7 @@ import type { Row } from './change-rows.ts';
 import type { Paint } from './paint.ts';
 
 /** The worst first. */
-const EFFECTS: Readonly<Record<ConcernJson['effect'], string>> = {
+export const EFFECTS: Readonly<Record<ConcernJson['effect'], string>> = {
   'loses-data': 'loses data',
   ended: 'will be ended',
   'cannot-move': 'cannot move',

@@ -17,7 +17,12 @@ const HIDDEN_CHARACTERS = new RegExp(HIDDEN_CHARACTER, 'gu');
 
 /** JSON with the same data, in which hidden characters are escaped. It can be shown on a terminal as it is. */
 export function visibleJson(value: unknown, indent?: number): string {
-  return JSON.stringify(value, undefined, indent).replaceAll(HIDDEN_CHARACTERS, (hidden) => hidden.split('').map(escapeUnit).join(''));
+  return withVisibleCharacters(JSON.stringify(value, undefined, indent));
+}
+
+/** Writes hidden characters as the escapes of JSON. */
+export function withVisibleCharacters(text: string): string {
+  return text.replaceAll(HIDDEN_CHARACTERS, (hidden) => hidden.split('').map(escapeUnit).join(''));
 }
 
 function escapeUnit(unit: string): string {

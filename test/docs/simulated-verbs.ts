@@ -34,6 +34,8 @@ export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
       }),
     }),
     plan: async () => ({ planCluster: (loaded, context) => clock.drive(planWithArtifacts(loaded, madeFor, context)) }),
+    // Simulated runs leave no journals.
+    estimate: async () => ({ withEstimate: (planned) => planned }),
     reset: async () => ({ ...reset, planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)) }),
     maintenance: async () => ({
       planNodeReboots: (loaded, request) => clock.drive(planNodeReboots(loaded, request)),

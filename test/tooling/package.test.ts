@@ -1,4 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -63,6 +64,19 @@ it('the example program reads a cluster file, and reports a machine that refuses
   writeFileSync(join(project, 'cluster.yaml'), JSON.stringify(file));
   const { status, stdout, stderr } = node('deploy.js', 'cluster.yaml', 'go');
   expect({ status, stdout }, stderr).toEqual({ status: 4, stdout: expect.stringMatching(/^cluster demo\nhost-unreachable: preflight found 1 error/) as string });
+});
+
+it('the packed file serves the page, with the licences of the packages in it', async () => {
+  const nodes = [{ name: 'cp-1', address: '10.0.0.11', role: 'control-plane' }];
+  const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: '1.36.3' }, nodes } };
+  const ui = spawn(process.execPath, [join(installed, 'dist/cli.js'), 'ui', '-f', '-'], { cwd: project, env, stdio: ['pipe', 'pipe', 'ignore'] });
+  const ended = once(ui, 'close');
+  ui.stdin.end(JSON.stringify(file));
+  const url = String((await Promise.race([once(ui.stdout, 'data'), ended]))[0]).trim();
+  const [page, runs] = await Promise.all([url, `${url}runs`].map(async (each) => (await fetch(each)).text())).finally(() => ui.kill('SIGINT'));
+  expect(page).toMatch(/Critical path[^]*preact\nThe MIT License/);
+  expect(runs).toBe('{"value":{"cluster":"demo","runs":[]}}\n');
+  expect(await ended).toEqual([130, null]);
 });
 
 it('the declarations accept the example and the page, and reject mistakes', () => {

@@ -122,7 +122,7 @@ function invalid(path: string, { before, after }: EditedText, problems: readonly
   return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, { details, hint: 'correct the command' });
 }
 
-function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
+export function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
   return [
     ...addonEntries.flatMap(secretsOfEntry).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),

@@ -12,6 +12,7 @@ import { paintFor } from '../../render/paint.ts';
 import { renderStatus } from '../../render/status.ts';
 import { healthyClusterFacts, healthyExpected, healthyInput, withCluster, withHost } from '../../rules/testing/healthy-snapshot.ts';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
+import { outsideAccessOf } from './outside-access.ts';
 import { lastRunOf, statusOf } from './status.ts';
 
 const now = new Date('2026-06-01T00:00:00Z');
@@ -40,6 +41,17 @@ const withImages = withHost('cp-1', (host) => ({
 }));
 
 describe('status', () => {
+  it('names the holder of the virtual address', () => {
+    const linesFor = (snapshot: Snapshot): string => {
+      const status = statusWith(snapshot);
+      const outside = outsideAccessOf({ virtualAddress: '10.0.0.100', external: { host: 'k8s.example.com', port: 443 } }, snapshot);
+      return renderStatus(statusSchema.parse({ ...status, endpoint: { ...status.endpoint, ...outside } }), paintFor(false));
+    };
+    const held = withHost('cp-2', ({ addresses }) => ({ addresses: [...addresses, { interface: 'eth0', address: '10.0.0.100', prefixLength: 32 }] }));
+    expect(linesFor(held.snapshot)).toContain('\nvirtual address 10.0.0.100 on cp-2\nexternal name k8s.example.com:443\n');
+    expect(linesFor(healthyInput.snapshot)).toContain('virtual address 10.0.0.100 on no reachable node');
+  });
+
   it('of a whole cluster knows everything', () => {
     const status = statusWith(healthyInput.snapshot);
     expect(status).toMatchObject({ cluster: 'demo', kubernetes: 'v1.36.3', via: 'cp-1', lastRun: run, locks: [], working: [], unknown: [] });

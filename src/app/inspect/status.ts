@@ -21,6 +21,7 @@ import type { ReturnedMachine } from '../look/look-at-departed.ts';
 import type { Reach } from '../look/look-at-leaving.ts';
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
 import { observeAddonHealth } from './observe-addons.ts';
+import { outsideAccessOf } from './outside-access.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -58,7 +59,8 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
     reach === undefined ? [] : lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') }),
     host === undefined ? [] : observeAddonHealth({ cluster, host, records: seen?.addonRecords ?? {}, signal }, leftMs),
   ]);
-  return { ...statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) }), ...(addons.length > 0 && { addons }) };
+  const status = statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) });
+  return { ...status, endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) }, ...(addons.length > 0 && { addons }) };
 }
 
 /** Machines of removed nodes that `status` does not show anyway. Another machine may have the name by now. */

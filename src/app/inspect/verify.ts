@@ -38,8 +38,10 @@ import { observeAddons } from './observe-addons.ts';
 /** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
 const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
 
+const NO_PODS = 'no probe pods were asked for';
+
 /** A request for checks from pods. */
-interface PodsRequest extends Required<VerifyRequest> {
+interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods'>> {
   /** Nodes that cannot start containers. */
   readonly unable: ReadonlySet<string>;
   /** Versions of the API servers. Until an upgrade is complete, the cluster file has another one, whose images the nodes may lack. */
@@ -53,6 +55,8 @@ export interface VerifyRequest {
   readonly signal: AbortSignal;
   /** Receives one line per activity. */
   readonly onProgress?: (line: string) => void;
+  /** Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them. */
+  readonly withPods?: boolean;
 }
 
 /**
@@ -60,7 +64,7 @@ export interface VerifyRequest {
  * planner made. Throws `cluster-unreachable` if no machine that answers is in a cluster. Throws `locked` while another run holds the control plane that is
  * asked. Throws `interrupted` on abort.
  */
-export async function verifyCluster({ cluster, fleet, signal, onProgress = () => undefined }: VerifyRequest): Promise<ReportJson> {
+export async function verifyCluster({ cluster, fleet, signal, onProgress = () => undefined, withPods = true }: VerifyRequest): Promise<ReportJson> {
   const expected = expectedOf(cluster);
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
   const targets = { endpointHost: expected.endpoint.host, apiPort: API_SERVER_PORT, controlPlanes: controlPlanesOf(expected) };
@@ -79,14 +83,14 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const [snapshot, reach, first] = await Promise.all([
     observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() => apiServers.end()),
     observeReach(fleet, targets, signal),
-    observeFromPods(request, expected, apiServers),
+    withPods ? observeFromPods(request, expected, apiServers) : undefined,
   ]);
-  const podView = await fromTrusted(first, snapshot, { request, expected });
+  const podView = first === undefined ? unknown(NO_PODS) : await fromTrusted(first, snapshot, { request, expected });
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
   const { findings, unknown: unseen } = verifyFindings({ ...addons, expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
-  const inFleet = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
+  const inFleet = unseen.filter(({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))));
   return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
 }
 

@@ -19,10 +19,13 @@ import type { Gate } from '../../planners/board/step-types.ts';
 import { ClusterReader } from '../look/cluster-reader.ts';
 import type { FleetLock } from '../locks/fleet-lock.ts';
 import { lockFleet } from '../locks/fleet-lock.ts';
+import { ownerOfThisProcess } from '../locks/lock-owner.ts';
+import { tellingTimeLeft } from '../estimates/time-left.ts';
 import { explainFailures } from './explain-failure.ts';
 import { judgeGate } from '../gates/judge-gate.ts';
 import { openJournal } from './journal-file.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
+import { PARALLEL_STEPS } from './parallel-steps.ts';
 import { pollClockOf } from './poll-clock.ts';
 import { countDependants } from '../../plan/weights.ts';
 import { slotsOf } from '../plans/plan-json.ts';
@@ -33,8 +36,6 @@ import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
 
-/** Maximum number of hosts that work in parallel. More would not be faster over one uplink. */
-const PARALLEL_STEPS = 32;
 const GATE_EVERY_MS = 250;
 
 export interface ApplyContext {
@@ -79,8 +80,9 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
   const context: ApplyContext = planned.fleet === undefined ? given : { ...given, fleet: planned.fleet };
   const runId = randomUUID();
   const journal = planned.plan.steps.length === 0 ? undefined : startJournal(journalDirectory(planned.journalName), runId, context.onWarning, context.openJournal ?? openJournal);
+  const withTimeLeft = tellingTimeLeft({ ...planned.json }, planned.controlPlanes);
   const emit = (raw: RunEvent): void => {
-    const event = raw.type === 'run.started' ? { ...raw, ...startOf(planned, context) } : raw;
+    const event = withTimeLeft(raw.type === 'run.started' ? { ...raw, ...startOf(planned, context) } : raw);
     journal?.append(event);
     context.emit(event);
   };
@@ -106,9 +108,14 @@ const packingOf = ({ packing, onWarning, onProgress }: ApplyContext, signal: Abo
   packing ?? packedArtifacts({ root: cacheRoot(), signal, onWarning, onProgress });
 
 /** What only the caller of the engine knows about the start of a run. */
-function startOf({ json }: RunnablePlan, { command }: ApplyContext): { readonly command?: string; readonly sendsBytes?: number; readonly sharesBytes?: number } {
+function startOf({ json }: RunnablePlan, { command }: ApplyContext): Pick<Extract<RunEvent, { type: 'run.started' }>, 'command' | 'owner' | 'sendsBytes' | 'sharesBytes'> {
   const { sendsBytes, sharesBytes } = json ?? {};
-  return { ...(command !== undefined && { command }), ...(sendsBytes !== undefined && { sendsBytes }), ...(sharesBytes !== undefined && { sharesBytes }) };
+  return {
+    ...(command !== undefined && { command }),
+    owner: ownerOfThisProcess(),
+    ...(sendsBytes !== undefined && { sendsBytes }),
+    ...(sharesBytes !== undefined && { sharesBytes }),
+  };
 }
 
 function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): Ports<Action, Gate> {

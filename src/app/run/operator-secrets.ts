@@ -45,6 +45,11 @@ export function whyMissing(source: SecretSource, form?: 'any text'): string | un
   return 'why' in read ? read.why : undefined;
 }
 
+/** The values of those secrets that can be read. */
+export function readableSecrets(sources: readonly SecretSource[]): readonly string[] {
+  return sources.map((source) => readSecret(source, 'any text')).flatMap((read) => ('value' in read ? [read.value] : []));
+}
+
 /** Secrets of the user that a run for this cluster needs. They leave the process only on the way to a host. */
 export function operatorSecrets({ logins, uploadLogin, fileSources }: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources'>): ReadonlyMap<SlotId, Uint8Array> {
   if (fileSources === 'unread') throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', { hint: 'kubewright plan shows why' });

@@ -94,7 +94,7 @@ export function unreadWords(directory: string, error: unknown): string {
 }
 
 /** The journal of the last run that did something. If there is none, `events` is empty. Throws if a journal does not contain valid records. */
-function lastJournal(directory: string): { readonly path: string; readonly events: readonly RunEvent[] } {
+export function lastJournal(directory: string): { readonly path: string; readonly events: readonly RunEvent[] } {
   for (const path of listJournals(directory).toReversed()) {
     const { events, isTorn } = readJournal(path);
     if (events.length > 0) return { path, events };

@@ -30,7 +30,7 @@ describe('completion proposes', () => {
     [['plan', '--ex'], ['--exit-code']],
     [
       ['plan', '-o', ''],
-      ['text', 'json', 'markdown'],
+      ['text', 'json', 'markdown', 'html'],
     ],
     [['verify', '--fail-on', 'w'], ['warning']],
     [['verify', '--fail-on=w'], ['--fail-on=warning']],

@@ -1,3 +1,4 @@
+import { estimated } from '../../app/flow/estimated.ts';
 import type { Operation } from '../../app/flow/operation.ts';
 import type { VerifiedOutcome } from '../../app/flow/run-and-verify.ts';
 import type { OperationEnd, Requester } from '../../app/flow/run-operation.ts';
@@ -45,8 +46,9 @@ export interface Job<P extends RunnablePlan> {
 
 /** Carries out an operation on the terminal, or only shows its plan. Sets the exit code. Returns the outcome if a plan ran. */
 export async function carryOut<P extends RunnablePlan>(context: CliContext, invocation: Invocation, job: Job<P>): Promise<VerifiedOutcome | undefined> {
-  const { operation, wording, fleet } = job;
+  const { wording, fleet } = job;
   const { verbs, interruption } = context;
+  const operation = estimated(job.operation, verbs);
   if (invocation.purpose.kind === 'preview') return showPreview(context, await operation.plan(), wording);
   const end = await runOperation(operation, requesterOn(context, invocation, wording), {
     fleet,

@@ -22,6 +22,8 @@ export interface BenchOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly hasReader?: () => boolean;
   readonly interruption?: Interruption;
+  /** Receives each text at once, for commands that do not end by themselves. */
+  readonly onStdout?: (text: string) => void;
 }
 
 /** An interruption that never happens. */
@@ -37,6 +39,10 @@ const noVerbs: Verbs = {
   explain: unexpected('explain'),
   openFleet: unexpected('openFleet'),
   plan: unexpected('plan'),
+  // A bench has no earlier runs.
+  estimate: async () => ({ withEstimate: (planned) => planned }),
+  page: unexpected('page'),
+  diagnose: unexpected('diagnose'),
   reviewedPlan: unexpected('reviewedPlan'),
   check: unexpected('check'),
   lock: unexpected('lock'),
@@ -70,7 +76,7 @@ export async function runOnBench(argv: readonly string[], options: BenchOptions 
   const exitCode = await runCli(argv, {
     streams: {
       stdin: { isTTY: isTerminal },
-      stdout: { isTTY: isTerminal, columns, write: (text) => stdout.push(text) },
+      stdout: { isTTY: isTerminal, columns, write: (text) => (options.onStdout?.(text), stdout.push(text)) },
       stderr: { isTTY: isTerminal, columns, write: (text) => stderr.push(text) },
       env: { TERM: 'dumb', ...env },
       hasReader,

@@ -1,0 +1,73 @@
+import { isAlias, isMap, isPair, isScalar, parseDocument, visit } from 'yaml';
+import type { Node, Pair } from 'yaml';
+import { Redactor } from '../../engine/redact.ts';
+import { withoutSecrets } from '../../facts/diagnosis/plain-line.ts';
+
+const REDACTED = '[redacted]';
+/** Names of fields, flags and variables whose values are secret. Names of paths end differently (`tls-private-key-file`). */
+const SECRET_NAME = /(token|passw(or)?d|passphrase|secret|credentials?|auth|authorization|url-?header|(client|private|api|access|secret|encryption)[-_]?key([-_]?(id|data))?)$/i;
+/** Fields whose content kubewright does not know, so that any value below may be secret: values of charts, and texts of files and manifests. */
+const FREE_FORM: ReadonlySet<string> = new Set(['values', 'inline', 'content', 'data', 'stringData']);
+const SWITCH = /^(true|false|null|)$/;
+/** A longer word is encoded data, which nobody can check. It would also make the patterns slow. */
+const LONGEST_WORD = 2000;
+
+/** Removes secrets from everything that enters a bug report: the ones that it was given, and all that look like one. */
+export class Scrubber {
+  readonly #known = new Redactor();
+
+  constructor(secrets: readonly string[]) {
+    for (const secret of secrets) this.#known.add(Buffer.from(secret));
+  }
+
+  text(text: string): string {
+    return withoutSecrets(this.#known.redact(text).replaceAll(/\S+/g, (word) => (word.length > LONGEST_WORD ? REDACTED : word)));
+  }
+
+  /** Each text is scrubbed before it is quoted, so the result is valid JSON. */
+  json(value: unknown, indent?: number): string {
+    return `${JSON.stringify(value, (_key, inner: unknown) => (typeof inner === 'string' ? this.text(inner) : inner), indent)}\n`;
+  }
+
+  /** Also removes values by the name of their field, and all comments. A text that is not YAML has no such names, so only the place of its mistake is left. */
+  yaml(text: string): string {
+    const document = parseDocument(text, { uniqueKeys: false });
+    const [mistake] = document.errors;
+    if (mistake !== undefined) return `# not included: the file is not valid YAML (${mistake.code} in line ${mistake.linePos?.[0].line ?? 1})\n`;
+    document.comment = document.commentBefore = null;
+    visit(document, (key, node, path) => {
+      if (isPair(node) || node === null) return;
+      Object.assign(node as Node, { comment: null, commentBefore: null });
+      if (isAlias(node) && isSecretPlace(path)) redactAll(node.resolve(document));
+      if (!isScalar(node) || key === 'key') return;
+      const before = String(node.value);
+      const after = isSecretPlace(path) && !SWITCH.test(before) ? REDACTED : this.text(withoutSecretFlag(before));
+      if (after !== before) node.value = after;
+    });
+    return document.toString({ lineWidth: 0, verifyAliasOrder: false });
+  }
+}
+
+/** An alias can bring a value from a harmless field to a secret one. */
+function redactAll(anchored: Node | undefined): void {
+  visit(anchored ?? null, {
+    Scalar: (key, scalar) => {
+      if (key !== 'key') scalar.value = REDACTED;
+    },
+  });
+}
+
+const nameOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : '');
+
+/** `path`: everything above a value. In a list of names and values, such as `env`, the name is next to the value. */
+function isSecretPlace(path: readonly unknown[]): boolean {
+  const names = path.filter(isPair).map(nameOf);
+  const holder = path.at(-2);
+  const neighbour = names.at(-1) === 'value' && isMap(holder) ? [String(holder.get('name'))] : [];
+  return [...names, ...neighbour].some((name) => FREE_FORM.has(name) || SECRET_NAME.test(name));
+}
+
+function withoutSecretFlag(word: string): string {
+  const [, name = '', value = ''] = /^--([\w-]+)=(.*)$/s.exec(word) ?? [];
+  return SECRET_NAME.test(name) && !SWITCH.test(value) ? `--${name}=${REDACTED}` : word;
+}

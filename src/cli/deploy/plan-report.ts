@@ -1,0 +1,23 @@
+import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
+import type { PlanReport } from '../../contract/page.ts';
+import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
+import { sudoWords } from '../flags/sudo-flags.ts';
+import { refusedLines } from '../run/skipped-steps.ts';
+import type { DeployFlags } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf } from './with-deployment.ts';
+
+/** A plan for the page. */
+export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanReport {
+  const { json, loaded, refused } = planned;
+  return { plan: json, members: summaryViewOf(planned).members, ownValues: ownValuesOf(loaded), skipped: refusedLines(refused), next: applyWords(planned, flags) };
+}
+
+/** The command line that runs a plan. */
+export function applyWords({ consentsNeeded }: PlannedCluster, flags: DeployFlags): string {
+  return `kubewright apply${deployWords(flags)}${consentsNeeded.map((flag) => ` ${flag}`).join('')}`;
+}
+
+/** The flags that `plan` and `apply` share, as part of a command line. */
+export function deployWords({ file, source, dead, until, ...sudo }: DeployFlags): string {
+  return `${fileWords(file)}${sourceFlagWords(source)}${sudoWords(sudo)}${deadWords(dead)}${untilWords(until)}`;
+}

@@ -1,0 +1,63 @@
+import { stat } from 'node:fs/promises';
+import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { OpenFleet } from '../../app/look/open-fleet.ts';
+import { allowMissing } from '../../util/allow-missing.ts';
+import type { CliContext } from '../context.ts';
+import type { FileFlag } from '../flags/flags.ts';
+import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { sudoPasswordFor } from '../run/sudo-password.ts';
+import type { LoadedFleet } from '../run/with-fleet.ts';
+import { usersOf } from '../run/with-fleet.ts';
+
+/** A cluster whose file may change while the command runs. */
+export interface LiveCluster extends AsyncDisposable {
+  /** Its name when the file was last read. */
+  readonly name: () => string;
+  /** Reads the file again. Connections stay open from one use to the next, until the file changes. `secrets`: whether the secrets that it refers to must exist. */
+  readonly use: <T>(work: (now: LoadedFleet) => Promise<T>, options?: { readonly secrets: boolean }) => Promise<T>;
+}
+
+interface Generation {
+  readonly loaded: LoadedCluster;
+  readonly open: OpenFleet;
+  users: number;
+}
+
+/** Reads the cluster file and the sudo password. Throws like every command if the file has problems. */
+export async function openLiveCluster(context: CliContext, { file, ...sudo }: FileFlag & SudoFlags): Promise<LiveCluster> {
+  const { verbs } = context;
+  const { signal } = context.interruption;
+  const { readClusterFile } = await verbs.clusterFile();
+  const first = await readClusterFile(file, signal, { isDialled: true });
+  const sudoPassword = await sudoPasswordFor(() => usersOf(first.cluster), sudo, context);
+  const { openFleet } = await verbs.openFleet();
+  const generationOf = (loaded: LoadedCluster): Generation => ({ loaded, open: openFleet(loaded.cluster, { signal, onlyLooks: true, sudoPassword }), users: 0 });
+  const kept = (await isRegularFile(first.path)) ? {} : { text: first.text };
+  let current = generationOf(first);
+  const closeIfUnused = async (generation: Generation): Promise<void> => {
+    if (generation !== current && generation.users === 0) await generation.open[Symbol.asyncDispose]();
+  };
+  return {
+    name: () => current.loaded.cluster.wide.name,
+    use: async (work, options) => {
+      const loaded = await readClusterFile(file, signal, { isDialled: true, ...options, ...kept });
+      const former = current;
+      if (loaded.text !== former.loaded.text) current = generationOf(loaded);
+      const used = current;
+      used.users += 1;
+      try {
+        await closeIfUnused(former);
+        return await work({ loaded, fleet: used.open.fleet, reach: used.open.reach });
+      } finally {
+        used.users -= 1;
+        await closeIfUnused(used);
+      }
+    },
+    [Symbol.asyncDispose]: async () => current.open[Symbol.asyncDispose](),
+  };
+}
+
+/** Standard input and pipes can be read only once. */
+async function isRegularFile(path: string): Promise<boolean> {
+  return path !== '-' && (await stat(path).catch(allowMissing))?.isFile() === true;
+}

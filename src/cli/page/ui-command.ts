@@ -1,0 +1,35 @@
+import { AppError } from '../../errors/app-error.ts';
+import { fileFlag, sourceFlag } from '../flags/flags.ts';
+import { sudoFlags } from '../flags/sudo-flags.ts';
+import { buildCommand } from '../help/build-command.ts';
+import { describeCommand } from '../help/describe.ts';
+import type { UiFlags } from './ui.ts';
+
+const HIGHEST_PORT = 65_535;
+
+export const uiCommand = buildCommand<UiFlags, []>({
+  loader: async () => (await import('./ui.ts')).ui,
+  parameters: {
+    flags: {
+      ...fileFlag,
+      port: { kind: 'parsed', parse: parsePort, optional: true, placeholder: 'PORT', brief: 'port on 127.0.0.1 [default = any free one]' },
+      open: { kind: 'boolean', default: true, brief: 'open the page in your browser, on a terminal of a desktop' },
+      ...sourceFlag,
+      ...sudoFlags,
+    },
+    aliases: { f: 'file' },
+  },
+  docs: describeCommand({
+    brief: 'show the cluster, the plan and the runs in a browser',
+    text: [
+      'Serves a page with the state of the cluster, the plan for the cluster file, and the running and earlier runs from this workstation. The page changes nothing.',
+      'It listens only on 127.0.0.1, and prints an address with a secret token. Everyone on this workstation who knows that address can read the page. Ctrl-C ends it.',
+    ].join('\n'),
+    examples: ['kubewright ui', 'kubewright ui -f prod.yaml --port 8443 --no-open'],
+  }),
+});
+
+function parsePort(input: string): number {
+  if (/^[1-9]\d{0,4}$/.test(input) && Number(input) <= HIGHEST_PORT) return Number(input);
+  throw new AppError('usage', `write a port from 1 to ${HIGHEST_PORT}`);
+}

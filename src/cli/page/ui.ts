@@ -1,0 +1,37 @@
+import { once } from 'node:events';
+import { hasDesktop, openBrowser } from '../../app/page/open-browser.ts';
+import { exitCodes } from '../../errors/codes.ts';
+import type { CliContext } from '../context.ts';
+import { exitWith } from '../context.ts';
+import type { FileFlag, SourceFlag } from '../flags/flags.ts';
+import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { say } from '../terminal.ts';
+import { openLiveCluster } from './live-cluster.ts';
+import { looksAt } from './looks.ts';
+import { servePage } from './page-server.ts';
+
+export interface UiFlags extends FileFlag, SourceFlag, SudoFlags {
+  readonly port?: number;
+  readonly open: boolean;
+}
+
+export async function ui(this: CliContext, { port = 0, open, ...flags }: UiFlags): Promise<void> {
+  const { terminal, verbs } = this;
+  const { signal } = this.interruption;
+  await using live = await openLiveCluster(this, flags);
+  const { readPageFiles, listRuns, readRun } = await verbs.page();
+  await using server = await servePage({
+    port,
+    signal,
+    files: await readPageFiles(),
+    looks: looksAt(live, this, flags),
+    listRuns: () => listRuns(live.name()),
+    readRun: (id, from) => readRun(live.name(), id, from),
+  });
+  // Not wrapped, so that people and programs can take it as it is.
+  terminal.stdout.write(`${server.url}\n`);
+  say(terminal, `showing cluster ${live.name()} at this address. Keep it to yourself. Ctrl-C ends the page`);
+  if (open && terminal.canAsk && hasDesktop(terminal.env)) openBrowser(server.ticketUrl(), () => say(terminal, 'no browser could be started. Open the address yourself'));
+  if (!signal.aborted) await once(signal, 'abort');
+  exitWith(this, exitCodes.interrupted);
+}

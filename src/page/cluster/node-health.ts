@@ -1,0 +1,27 @@
+import type { StatusJson, StatusNodeJson } from '../../contract/status.ts';
+import { nodeStateWords } from '../../render/node-state.ts';
+import type { Tone } from '../parts/surfaces.tsx';
+
+const SOON_DAYS = 30;
+
+export interface NodeHealth {
+  readonly node: StatusNodeJson;
+  readonly tone: Tone;
+  /** As in `kubewright status`: the state, then its causes. */
+  readonly words: readonly string[];
+}
+
+export function healthOfNodes({ nodes, via }: StatusJson): readonly NodeHealth[] {
+  return nodes.map((node) => {
+    const words = nodeStateWords(node, via !== null);
+    return { node, words, tone: toneOf(node, words) };
+  });
+}
+
+function toneOf({ ready, reached, inFile, components }: StatusNodeJson, words: readonly string[]): Tone {
+  if (ready === null) return inFile && !reached ? 'bad' : 'quiet';
+  if (!ready) return 'bad';
+  return words.length > 1 || components.some(({ running }) => running === false) ? 'warn' : 'good';
+}
+
+export const toneOfExpiry = (daysLeft: number): Tone => (daysLeft < 0 ? 'bad' : daysLeft < SOON_DAYS ? 'warn' : 'good');

@@ -1,0 +1,136 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { CertificateJson } from '../../contract/certificate-list.ts';
+import type { FindingJson } from '../../contract/report.ts';
+import type { StatusNodeJson } from '../../contract/status.ts';
+import { Drawer } from '../parts/drawer.tsx';
+import { FindingList } from '../parts/finding-list.tsx';
+import { followArrows } from '../parts/keys.ts';
+import { useFilter, useFirst } from '../parts/long-lists.tsx';
+import { Card, Mark, Table } from '../parts/surfaces.tsx';
+import { CertificateTable } from './certificates-card.tsx';
+import type { NodeHealth } from './node-health.ts';
+
+/** A larger cluster also gets a map, and lists its troubled nodes first. */
+const FIRST_ROWS = 15;
+const URGENCY = ['bad', 'warn', 'quiet', 'good'];
+const ROLES = { 'control-plane': 'Control plane', worker: 'Worker' } as const;
+
+interface Props {
+  readonly nodes: readonly NodeHealth[];
+  readonly findings: readonly FindingJson[];
+  readonly certificates: readonly CertificateJson[];
+}
+
+export function NodesCard({ nodes, findings, certificates }: Props): VNode {
+  const [chosen, choose] = useState<string | undefined>(undefined);
+  const { field, matches } = useFilter('Filter nodes');
+  const isLarge = nodes.length > FIRST_ROWS;
+  const ordered = isLarge ? nodes.toSorted((a, b) => URGENCY.indexOf(a.tone) - URGENCY.indexOf(b.tone)) : nodes;
+  const found = ordered.filter(({ node, words }) => matches([node.name, node.role, node.address ?? '', ...words, ...node.components.map(({ version = '' }) => version)]));
+  const { shown, more } = useFirst(found, FIRST_ROWS);
+  const open = nodes.find(({ node }) => node.name === chosen);
+  const own = <T extends { readonly node?: string | undefined }>(all: readonly T[]): readonly T[] => all.filter(({ node }) => node === chosen);
+  return (
+    <Card title="Nodes" tools={field}>
+      {isLarge && (
+        // The table has the same for the keyboard and for screen readers.
+        <div class="node-map" aria-hidden="true">
+          {nodes.map(({ node: { name }, tone, words }) => (
+            <i key={name} class={tone} title={`${name}: ${words.join(', ')}`} onClick={() => choose(name)} />
+          ))}
+        </div>
+      )}
+      <div onKeyDown={followArrows}>
+        <Table columns={['Node', 'State', 'Role', 'Address', 'Version', 'Components']}>
+          {shown.map((health, index) => (
+            <NodeRow key={health.node.name} health={health} isFirst={index === 0} onChoose={() => choose(health.node.name)} />
+          ))}
+        </Table>
+      </div>
+      {found.length === 0 && <p class="empty">No node matches</p>}
+      {more}
+      {open && <NodeDrawer health={open} findings={own(findings)} certificates={own(certificates)} onClose={() => choose(undefined)} />}
+    </Card>
+  );
+}
+
+function NodeRow({ health, isFirst, onChoose }: { readonly health: NodeHealth; readonly isFirst: boolean; readonly onChoose: () => void }): VNode {
+  const { name, role, address, components } = health.node;
+  return (
+    <tr data-row class="opens" onClick={onChoose}>
+      <th scope="row">
+        <button type="button" class="link" tabIndex={isFirst ? 0 : -1}>
+          {name}
+        </button>
+      </th>
+      <td>
+        <State health={health} />
+      </td>
+      <td class="muted">{ROLES[role]}</td>
+      <td class="mono">{address}</td>
+      <td class="mono">{components.find((component) => component.name === 'kubelet')?.version}</td>
+      <td>
+        <Components components={components} />
+      </td>
+    </tr>
+  );
+}
+
+function State({ health: { tone, words } }: { readonly health: NodeHealth }): VNode {
+  const [state, ...causes] = words;
+  return (
+    <Mark tone={tone}>
+      {state}
+      {causes.length > 0 && <span class="muted wraps"> · {causes.join(', ')}</span>}
+    </Mark>
+  );
+}
+
+type Component = StatusNodeJson['components'][number];
+
+const standingOf = ({ running }: Component) => (running === null ? (['quiet', 'Unknown'] as const) : running ? (['good', 'Running'] as const) : (['bad', 'Stopped'] as const));
+
+function Components({ components }: Pick<StatusNodeJson, 'components'>): VNode {
+  const isSeen = components.some(({ running }) => running !== null);
+  return (
+    <span class="pips">
+      {components.map((component) => (
+        <i key={component.name} class={standingOf(component)[0]} title={`${component.name} ${component.version ?? ''}: ${standingOf(component)[1]}`} />
+      ))}
+      <span class="muted">{isSeen ? `${components.filter(({ running }) => running).length} of ${components.length} running` : 'unknown'}</span>
+    </span>
+  );
+}
+
+function NodeDrawer({ health, findings, certificates, onClose }: Omit<Props, 'nodes'> & { readonly health: NodeHealth; readonly onClose: () => void }): VNode {
+  const { name, role, address = '', components } = health.node;
+  return (
+    <Drawer title={name} subtitle={`${role} ${address}`} onClose={onClose}>
+      <State health={health} />
+      {findings.length > 0 && (
+        <Card title="Findings">
+          <FindingList report={{ findings, unknown: [] }} />
+        </Card>
+      )}
+      <Card title="Components">
+        <Table columns={['Component', 'State', 'Version']}>
+          {components.map((component) => (
+            <tr key={component.name}>
+              <th scope="row">{component.name}</th>
+              <td>
+                <Mark tone={standingOf(component)[0]}>{standingOf(component)[1]}</Mark>
+              </td>
+              <td class="mono">{component.version}</td>
+            </tr>
+          ))}
+        </Table>
+      </Card>
+      {certificates.length > 0 && (
+        <Card title="Certificates">
+          <CertificateTable certificates={certificates} />
+        </Card>
+      )}
+    </Drawer>
+  );
+}

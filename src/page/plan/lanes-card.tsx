@@ -1,0 +1,103 @@
+import type { VNode } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import type { PlanReport } from '../../contract/page.ts';
+import type { PlanStepJson } from '../../contract/plan.ts';
+import type { Place } from '../../render/plan-places.ts';
+import { count } from '../../util/count.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { Icon } from '../parts/icon.tsx';
+import { followArrows } from '../parts/keys.ts';
+import { useFilter, useFirst } from '../parts/long-lists.tsx';
+import { Card, sentence } from '../parts/surfaces.tsx';
+import type { Lane } from './plan-lanes.ts';
+import { labelOf, movesOf, restartsOf, stagesOf } from './plan-lanes.ts';
+import { StepDrawer } from './step-drawer.tsx';
+
+interface Shared {
+  readonly stages: ReadonlyMap<string, number>;
+  readonly members: ReadonlySet<string>;
+  /** Pods that move, by node. */
+  readonly moves: ReadonlyMap<string, number>;
+  readonly choose: (id: string) => void;
+}
+
+export function LanesCard({ report: { plan, members }, lanes }: { readonly report: PlanReport; readonly lanes: readonly Lane[] }): VNode {
+  const [chosen, choose] = useState<string | undefined>(undefined);
+  const { field, matches } = useFilter('Filter nodes');
+  const shared = useMemo(() => ({ stages: stagesOf(plan), members: new Set(members), moves: movesOf(plan), choose }), [plan, members]);
+  const found = lanes.map((lane) => lane.filter(({ label }) => matches([label]))).filter(({ length }) => length > 0);
+  const { shown, more } = useFirst(found, 20);
+  const step = plan.steps.find(({ id }) => id === chosen);
+  return (
+    <Card title="Steps" note="a step waits only for steps with lower numbers" tools={field}>
+      <div class="lanes" onKeyDown={followArrows}>
+        {shown.map((places, index) => (
+          <LaneRow key={places[0]?.label} places={places} isFirst={index === 0} shared={shared} />
+        ))}
+      </div>
+      {found.length === 0 && <p class="empty">No node matches</p>}
+      {more}
+      {step && <StepDrawer step={step} plan={plan} onChoose={choose} />}
+    </Card>
+  );
+}
+
+function LaneRow({ places, isFirst, shared }: { readonly places: readonly Place[]; readonly isFirst: boolean; readonly shared: Shared }): VNode | null {
+  const [first] = places;
+  const { shown, more } = useFirst(first?.steps.toSorted((a, b) => (shared.stages.get(a.id) ?? 0) - (shared.stages.get(b.id) ?? 0)) ?? [], 36);
+  if (first === undefined) return null;
+  const moves = places.reduce((sum, { label }) => sum + (shared.moves.get(label) ?? 0), 0);
+  return (
+    <div class="lane" data-row>
+      <div>
+        <h3>{first.node === undefined ? sentence(labelOf(first)) : nameRanges(places.map(({ label }) => label)).replaceAll(' to ', '\u00A0to\u00A0')}</h3>
+        <p class="muted">{places.length === 1 ? count(first.steps.length, 'step') : `The same on ${places.length} nodes, shown for ${first.label}`}</p>
+        {moves > 0 && (
+          <span class="badges">
+            <span class="info">
+              <Icon name="move" />
+              {count(moves, 'pod moves', 'pods move')}
+            </span>
+          </span>
+        )}
+      </div>
+      <div>
+        <ol>
+          {shown.map((step, index) => (
+            <li key={step.id}>
+              <StepButton step={step} isFirst={isFirst && index === 0} shared={shared} />
+            </li>
+          ))}
+        </ol>
+        {more}
+      </div>
+    </div>
+  );
+}
+
+function StepButton({ step, isFirst, shared: { stages, members, choose } }: { readonly step: PlanStepJson; readonly isFirst: boolean; readonly shared: Shared }): VNode {
+  const restarts = restartsOf(step, members);
+  const files = step.actions.filter(({ file }) => file !== undefined).length;
+  return (
+    <button type="button" class={step.actions.length === 0 ? 'step proof' : 'step'} tabIndex={isFirst ? 0 : -1} onClick={() => choose(step.id)}>
+      <span class="stage">{stages.get(step.id)}</span>
+      <span>
+        {sentence(step.title)}
+        <span class="badges">
+          {files > 0 && (
+            <span>
+              <Icon name="file" />
+              {count(files, 'file')}
+            </span>
+          )}
+          {restarts.length > 0 && (
+            <span class="warn" title={restarts.join(', ')}>
+              <Icon name="refresh" />
+              {count(restarts.length, 'restart')}
+            </span>
+          )}
+        </span>
+      </span>
+    </button>
+  );
+}

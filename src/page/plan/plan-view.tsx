@@ -1,0 +1,123 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
+import type { PlanReport } from '../../contract/page.ts';
+import type { PlanStepJson } from '../../contract/plan.ts';
+import { changeRows } from '../../render/change-rows.ts';
+import { estimateBasisWords, roughDuration } from '../../render/estimate-words.ts';
+import { groupsOf } from '../../render/findings.ts';
+import { stagesWords } from '../../render/stages-words.ts';
+import { sendsWords } from '../../render/transfer-words.ts';
+import { count } from '../../util/count.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { Card, Fact, Figure, Heading, Mark, Output, sentence } from '../parts/surfaces.tsx';
+import { AddonChangesCard } from './addon-changes-card.tsx';
+import { FilesCard } from './files-card.tsx';
+import { LanesCard } from './lanes-card.tsx';
+import { lanesOf, restartsOf } from './plan-lanes.ts';
+import { PodsCard } from './pods-card.tsx';
+
+const DIGEST_SHOWN = 12;
+
+export function PlanView({ report, actions }: { readonly report: PlanReport; readonly actions?: ComponentChildren }): VNode {
+  const { plan, skipped } = report;
+  const lanes = useMemo(() => lanesOf(report), [report]);
+  const nodes = lanes.flat().filter(({ node }) => node !== undefined).length;
+  const incomplete = skipped.length > 0 && (
+    <section class="note warn">
+      <header>
+        <Mark tone="warn">This plan is not complete. kubewright skipped these steps:</Mark>
+      </header>
+      <Output lines={skipped} />
+    </section>
+  );
+  if (plan.steps.length === 0)
+    return (
+      <>
+        <Heading title="Nothing to do" tone={incomplete ? 'warn' : 'good'} actions={actions}>
+          {incomplete ? 'This is true only of the part of the cluster that could be checked.' : 'The cluster matches the cluster file.'}
+        </Heading>
+        {incomplete}
+        <AddonChangesCard addons={plan.addons ?? []} />
+      </>
+    );
+  return (
+    <>
+      <Heading title={`${count(plan.steps.length, 'step')}${nodes === 0 ? '' : ` on ${count(nodes, 'node')}`}`} actions={actions}>
+        Plan <code title={plan.digest}>{plan.digest.slice(0, DIGEST_SHOWN)}</code>
+        {sendsWords(plan)}
+      </Heading>
+      {incomplete}
+      <Overview report={report} />
+      <PodsCard workloads={plan.workloads ?? []} />
+      <LanesCard report={report} lanes={lanes} />
+      <AddonChangesCard addons={plan.addons ?? []} />
+      <FilesCard lanes={lanes} texts={plan.texts} />
+    </>
+  );
+}
+
+function Overview({ report }: { readonly report: PlanReport }): VNode {
+  const running = new Set(report.members);
+  const restarts = report.plan.steps.flatMap((step) => restartsOf(step, running).map((what) => ({ what, nodes: nodeOf(step) })));
+  return (
+    <>
+      <Figures plan={report.plan} restarts={restarts} />
+      <Changes report={report} restarts={restarts} />
+    </>
+  );
+}
+
+interface OfRestarts {
+  readonly restarts: readonly { readonly what: string; readonly nodes: readonly string[] }[];
+}
+
+const nodeOf = ({ on }: PlanStepJson): readonly string[] => ('lane' in on ? [on.lane] : []);
+
+function Figures({ plan: { steps, estimate, workloads = [] }, restarts }: OfRestarts & Pick<PlanReport, 'plan'>): VNode {
+  const files = steps.flatMap(({ actions }) => actions.flatMap(({ file }) => file ?? []));
+  const moving = workloads.filter(({ moves }) => moves.length > 0);
+  const concerns = workloads.flatMap((each) => each.concerns).length;
+  return (
+    <dl class="figures">
+      <Figure label={estimate?.unknownSteps ? 'Takes at least' : 'Takes about'} value={estimate === undefined ? '–' : roughDuration(estimate.durationMs)}>
+        {estimate === undefined ? 'No similar run in the journals yet' : sentence(estimateBasisWords(estimate))}
+      </Figure>
+      <Figure label="Restarts" value={restarts.length}>
+        {restarts.length === 0 ? 'Nothing that is in use restarts' : `Of ${count(new Set(restarts.map(({ what }) => what)).size, 'component')} in use`}
+      </Figure>
+      <Figure label="Pods that move" value={moving.flatMap(({ moves }) => moves).length}>
+        {concerns > 0 ? <Mark tone="warn">{count(concerns, 'concern')} below</Mark> : moving.length === 0 ? 'All pods stay where they are' : `From ${count(moving.length, 'node')}`}
+      </Figure>
+      <Figure label="Files" value={files.length}>
+        {files.filter(({ isNew }) => isNew).length || 'None'} of them new
+      </Figure>
+    </dl>
+  );
+}
+
+function Changes({ report: { plan, members, next }, restarts }: OfRestarts & { readonly report: PlanReport }): VNode {
+  const rows = members.length === 0 ? [{ label: 'new cluster', work: [nameRanges(plan.steps.flatMap(nodeOf))] }] : changeRows(plan.changes ?? []);
+  return (
+    <Card title="Changes">
+      <dl class="facts wide">
+        {[...rows, ...stagesWords(plan).map((words) => ({ label: 'afterwards', work: [words] }))].map(({ label, work }, index) => (
+          <Fact key={index} label={sentence(label)}>
+            {work.join('; ').replaceAll(' -> ', ' → ')}
+          </Fact>
+        ))}
+        {restarts.length > 0 && (
+          <Fact label="Restarts">
+            {groupsOf(restarts, ({ what }) => [what]).map((group) => (
+              <p key={group[0].what}>
+                {group[0].what} <span class="muted">{nameRanges(group.flatMap(({ nodes }) => nodes))}</span>
+              </p>
+            ))}
+          </Fact>
+        )}
+        <Fact label="To run it">
+          <code class="command">{next}</code>
+        </Fact>
+      </dl>
+    </Card>
+  );
+}

@@ -1,0 +1,139 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { RunSummary } from '../../contract/page.ts';
+import { formatDuration } from '../../render/duration.ts';
+import { timeLeftWords } from '../../render/estimate-words.ts';
+import { groupsOf } from '../../render/findings.ts';
+import { count } from '../../util/count.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { useNow } from '../data/clock.ts';
+import { followArrows } from '../parts/keys.ts';
+import { useFirst } from '../parts/long-lists.tsx';
+import { FailureNote } from '../parts/look-state.tsx';
+import type { Tone } from '../parts/surfaces.tsx';
+import { Card, Heading, Meter, percent, sentence, Table } from '../parts/surfaces.tsx';
+import type { StepRecord } from './run-record.ts';
+import { RunRecord } from './run-record.ts';
+import { FailedStep, RunStepDrawer } from './run-step.tsx';
+import type { Span } from './timeline.tsx';
+import { lengthOf, Timeline } from './timeline.tsx';
+import { useRunRecord } from './use-run-record.ts';
+
+export const RUN_STATES: Readonly<Record<RunSummary['state'], { readonly tone: Tone; readonly words: string }>> = {
+  running: { tone: 'busy', words: 'is running' },
+  succeeded: { tone: 'good', words: 'succeeded' },
+  failed: { tone: 'bad', words: 'failed' },
+  refused: { tone: 'warn', words: 'was rejected' },
+  cancelled: { tone: 'quiet', words: 'was stopped' },
+  unfinished: { tone: 'warn', words: 'did not finish' },
+};
+
+const START = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
+export const startWords = (time: string): string => START.format(new Date(time));
+
+export function RunView({ run }: { readonly run: RunSummary }): VNode {
+  const { record = new RunRecord(), failure } = useRunRecord(run);
+  const [chosen, choose] = useState('');
+  const isLive = run.state === 'running';
+  const nowMs = useNow(isLive);
+  const startMs = Date.parse(run.startedAt);
+  const span = { startMs, endMs: Math.max(startMs, isLive ? nowMs : 0, record.lastMs), isLive };
+  const expectedEndMs = isLive ? record.expectedEndMs : undefined;
+  const steps = [...record.steps.values()];
+  const path = record.criticalPath();
+  const open = record.steps.get(chosen);
+  const failed = useFirst(inState(steps, 'failed'), 2);
+  return (
+    <>
+      <Progress run={run} steps={steps} span={span} left={timeLeftWords(expectedEndMs, nowMs)} />
+      {failure && <FailureNote failure={failure} />}
+      {failed.shown.map((step) => (
+        <FailedStep key={step.id} step={step} />
+      ))}
+      {failed.more}
+      {record.lastMs > 0 && <Timeline steps={steps} path={path} span={span} expectedEndMs={expectedEndMs} onChoose={choose} />}
+      {path.length > 1 && <CriticalPath path={path} span={span} onChoose={choose} />}
+      <Skipped steps={inState(steps, 'skipped')} />
+      {open && <RunStepDrawer step={open} span={span} onClose={() => choose('')} />}
+    </>
+  );
+}
+
+const inState = (steps: readonly StepRecord[], state: StepRecord['state']): readonly StepRecord[] => steps.filter((step) => step.state === state);
+
+interface ProgressProps {
+  readonly run: RunSummary;
+  readonly steps: readonly StepRecord[];
+  readonly span: Span;
+  readonly left: string | undefined;
+}
+
+function Progress({ run, steps, span, left }: ProgressProps): VNode {
+  const done = inState(steps, 'succeeded').length;
+  const { tone, words } = RUN_STATES[run.state];
+  const facts = [`${done} of ${count(run.steps, 'step')}`, formatDuration(run.durationMs ?? span.endMs - span.startMs), left ?? [], `started ${startWords(run.startedAt)}`];
+  return (
+    <>
+      <Heading title={`${run.command ?? 'The run'} ${words}`} tone={tone}>
+        {facts.flat().join(' · ')}
+      </Heading>
+      <div class="progress" role="progressbar" aria-label="Steps" aria-valuemax={run.steps} aria-valuenow={done}>
+        {(['succeeded', 'failed', 'running'] as const).map((state) => (
+          <i key={state} class={state} style={{ width: percent(inState(steps, state).length / run.steps) }} />
+        ))}
+      </div>
+    </>
+  );
+}
+
+function CriticalPath({ path, span, onChoose }: { readonly path: readonly StepRecord[]; readonly span: Span; readonly onChoose: (id: string) => void }): VNode {
+  const { shown, more } = useFirst(path, 20);
+  const longestMs = path.reduce((most, step) => Math.max(most, lengthOf(step, span)), 1);
+  return (
+    <Card title="Critical path" note="each of these steps waited for the one before it">
+      <div onKeyDown={followArrows}>
+        <Table columns={['Step', 'Node', 'Began at', 'Duration']}>
+          {shown.map((step, index) => (
+            <tr key={step.id} data-row class="opens" onClick={() => onChoose(step.id)}>
+              <th scope="row" class="wraps">
+                <button type="button" class="link" tabIndex={index === 0 ? 0 : -1}>
+                  {sentence(step.title)}
+                </button>
+              </th>
+              <td class="muted">{step.node}</td>
+              <td class="muted">{formatDuration(step.firstMs - span.startMs)}</td>
+              <td>
+                <Meter share={lengthOf(step, span) / longestMs} />
+                {formatDuration(lengthOf(step, span))}
+              </td>
+            </tr>
+          ))}
+        </Table>
+      </div>
+      {more}
+    </Card>
+  );
+}
+
+function Skipped({ steps }: { readonly steps: readonly StepRecord[] }): VNode | null {
+  const { shown, more } = useFirst(
+    groupsOf(steps, ({ title, why }) => [title, why]),
+    8,
+  );
+  return steps.length === 0 ? null : (
+    <Card title="Skipped" note={count(steps.length, 'step')}>
+      <Table columns={['Step', 'Nodes', 'Because']}>
+        {shown.map((group) => (
+          <tr key={group[0].id}>
+            <th scope="row" class="wraps">
+              {sentence(group[0].title)}
+            </th>
+            <td class="muted wraps">{nameRanges(group.flatMap(({ node }) => node ?? []))}</td>
+            <td class="muted wraps">{group[0].why}</td>
+          </tr>
+        ))}
+      </Table>
+      {more}
+    </Card>
+  );
+}

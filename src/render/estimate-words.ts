@@ -1,0 +1,28 @@
+import type { EstimateJson } from '../contract/plan.ts';
+import { count } from '../util/count.ts';
+
+const SECOND_MS = 1000;
+
+/** `20s`, `3m 30s`, `25m`, `1h 10m`: only as exact as an estimate can be. */
+export function roughDuration(ms: number): string {
+  const exact = ms / SECOND_MS;
+  const unit = exact < 60 ? 5 : exact < 600 ? 10 : 60;
+  const seconds = Math.max(unit, Math.round(exact / unit) * unit);
+  const parts = [`${Math.floor(seconds / 3600)}h`, `${Math.floor(seconds / 60) % 60}m`, `${seconds % 60}s`];
+  return parts.filter((part) => !part.startsWith('0')).join(' ');
+}
+
+/** `about 3m 30s`, or `at least 3m 30s` if some steps have never run. */
+export function estimateWords({ durationMs, unknownSteps }: EstimateJson): string {
+  return `${unknownSteps === 0 ? 'about' : 'at least'} ${roughDuration(durationMs)}`;
+}
+
+/** Where an estimate comes from. */
+export function estimateBasisWords({ runs, unknownSteps }: EstimateJson): string {
+  return `from ${count(runs, 'earlier run')}${unknownSteps === 0 ? '' : `, without ${count(unknownSteps, 'step')} that never ran`}`;
+}
+
+/** `about 40s left`. Undefined without an estimate, or after its time has passed. */
+export function timeLeftWords(endMs: number | undefined, nowMs: number): string | undefined {
+  return endMs === undefined || endMs <= nowMs ? undefined : `about ${roughDuration(endMs - nowMs)} left`;
+}
