@@ -10,7 +10,7 @@ import { actionExamples } from './testing/action-examples.ts';
 const FIXED_LIMIT = /(?:--(?:request-|command-|dial-)?timeout=(?!1s)|--max-time |(?<![-\w])timeout |end=\$\(\(\$\(date \+%s\) \+ )\d+/g;
 
 /** The wait for another apt is that of the package manager, which keeps its limits. */
-const examples = actionExamples.filter(({ kind }) => kind !== 'packages');
+const examples = actionExamples.filter(({ kind }) => kind !== 'packages' && kind !== 'updates-installed');
 
 it.each(examples.map((action) => [action.kind, action] as const))('the factor applies to the time limits of %s, and does not show in a plan', (_kind, action) => {
   const kind = kindOf(action);

@@ -47,5 +47,4 @@ export const registryCaSchema = z
   .optional()
   .describe('certificates of a private CA in PEM format. Nodes trust them for this registry, also if it is the mirror of another one');
 
-export type OsEntry = z.output<typeof osSchema>;
 export type ContainerdEntry = z.output<typeof containerdSchema>;

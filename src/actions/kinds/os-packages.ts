@@ -1,5 +1,4 @@
-import type { PackageManager } from '../../catalogue/distributions.ts';
-import type { PackageUpdate } from '../../facts/machine/os-updates.ts';
+import type { PackageManager, PackageUpdate } from '../../facts/machine/os-updates.ts';
 import { REBOOT_WANTED, needsReboot } from '../../facts/machine/reboot-state.ts';
 import { command } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';

@@ -1,4 +1,4 @@
-import type { PackageManager } from '../../catalogue/distributions.ts';
+import type { PackageManager } from '../../facts/machine/os-updates.ts';
 import { aptManager } from './apt.ts';
 import { dnfManager } from './dnf.ts';
 import type { PackageManagerShell } from './package-manager.ts';

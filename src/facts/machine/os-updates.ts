@@ -1,8 +1,9 @@
-import type { PackageManager } from '../../catalogue/distributions.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { COMPLETE_MARK } from '../observe/host-script.ts';
 import { linesOf, unreadable } from '../observe/sections.ts';
 import { AppError } from '../../errors/app-error.ts';
+
+export type PackageManager = 'apt' | 'dnf';
 
 /** One package that an update installs. */
 export interface PackageUpdate {

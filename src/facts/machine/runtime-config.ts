@@ -1,4 +1,3 @@
-import type { HostFacts } from '../host-facts.ts';
 import { linesOf } from '../observe/sections.ts';
 
 export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
@@ -41,12 +40,17 @@ export function runtimeFile(path: string, lines: readonly string[]): RuntimeFile
   return { path, ...(root !== undefined && { root }), runtimes: [...new Set(lines.flatMap((line) => RUNTIME_TABLE.exec(line)?.[1] ?? []))] };
 }
 
+/** The facts of a host. */
+interface WithRuntime {
+  readonly runtime?: readonly RuntimeFile[];
+}
+
 /** Drop-ins that kubewright did not write. */
-export function foreignDropIns({ runtime = [] }: Pick<HostFacts, 'runtime'>): readonly RuntimeFile[] {
+export function foreignDropIns({ runtime = [] }: WithRuntime): readonly RuntimeFile[] {
   return runtime.filter(({ path }) => path !== CONTAINERD_CONFIG && path !== OWN_DROP_IN);
 }
 
 /** The data folder that the files name. Undefined for the default. */
-export function runtimeRootOf({ runtime = [] }: Pick<HostFacts, 'runtime'>): string | undefined {
+export function runtimeRootOf({ runtime = [] }: WithRuntime): string | undefined {
   return runtime.findLast(({ root }) => root !== undefined)?.root;
 }

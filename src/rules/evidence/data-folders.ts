@@ -3,15 +3,11 @@ import { foreignDropIns, runtimeRootOf } from '../../facts/machine/runtime-confi
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import { DATA_DIRS } from '../../model/node-system.ts';
-import { KUBELET_DROP_IN, kubeletDataIn } from '../../shell/data-folders.ts';
+import { kubeletDataOf, kubeletDataProbe } from '../../facts/machine/kubelet-data.ts';
 
 const RUNTIME_UNIT = '/etc/systemd/system/containerd.service';
 
-export const dataFolderProbes = [
-  { probe: 'runtime' },
-  { probe: 'file', path: RUNTIME_UNIT, text: true },
-  { probe: 'file', path: KUBELET_DROP_IN, text: true },
-] as const satisfies readonly ProbeRequest[];
+export const dataFolderProbes = [{ probe: 'runtime' }, { probe: 'file', path: RUNTIME_UNIT, text: true }, kubeletDataProbe] as const satisfies readonly ProbeRequest[];
 
 /** Data folders that differ from the cluster file. If the file names none, a folder in other software's files is accepted, because kubewright leaves these as they are. */
 export function otherDataFolders({ containerdDataDir, kubeletDataDir }: NodeSystem, host: HostFacts): readonly string[] {
@@ -38,10 +34,9 @@ function runtimeFolder(host: HostFacts, isNamed: boolean): string | undefined {
 
 /** Undefined if the node does not show it. The last flag of the process counts. */
 function kubeletFolder(host: HostFacts, isNamed: boolean): string | undefined {
-  const dropIn = textOf(host, KUBELET_DROP_IN);
-  const ofUnit = kubeletDataIn(dropIn ?? '');
+  const ofUnit = kubeletDataOf(host);
   if (!isNamed) return ofUnit;
   const kubelet = host.processes.find(({ name }) => name === 'kubelet');
   const ofProcess = /^.*\n--root-dir[=\n]([^\n]+)/s.exec(kubelet?.args.join('\n') ?? '')?.[1];
-  return ofProcess ?? ofUnit ?? (kubelet === undefined && dropIn === undefined ? undefined : DATA_DIRS.kubelet);
+  return ofProcess ?? ofUnit ?? (kubelet === undefined ? undefined : DATA_DIRS.kubelet);
 }
