@@ -86,14 +86,15 @@ export function meaningOfKey(key: string, place: string): KeyMeaning | undefined
 
 const CONTROL_PLANE_WORDS = ['master', 'controller', 'controlplane', 'server', 'manager', 'etcd', 'single', 'controller+worker'];
 const WORKER_WORDS = ['agent', 'node', 'minion', 'compute'];
-const OTHER_PLUGINS = ['calico', 'canal', 'cilium', 'weave', 'antrea', 'kuberouter', 'kubeovn', 'multus', 'custom', 'external'];
+const OTHER_PLUGINS = ['canal', 'weave', 'antrea', 'kuberouter', 'kubeovn', 'multus', 'custom', 'external'];
 
 /** What to write for a value that other tools use with this key. */
 export function meaningOfValue(key: string, value: string): string | undefined {
   const word = plain(value);
   if (key === 'role' && CONTROL_PLANE_WORDS.includes(word)) return 'write control-plane';
   if (key === 'role' && WORKER_WORDS.includes(word)) return 'write worker';
-  if (key === 'plugin' && OTHER_PLUGINS.includes(word)) return 'write none, and install your network plugin after apply; or write flannel, which kubewright installs';
+  if (key === 'plugin' && OTHER_PLUGINS.includes(word))
+    return 'write addon, and mark its chart under spec.addons with networkPlugin: true; or write none, and install your network plugin after apply';
   return key === 'apiVersion' || key === 'kind' ? OTHER_FILE : undefined;
 }
 

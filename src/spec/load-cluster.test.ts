@@ -149,7 +149,7 @@ describe('a file with problems', () => {
         "4:9 cluster-name-invalid: name "Demo" is not an RFC 1123 label",
         "6:26 version-unknown: Kubernetes 1.99.0 is not supported",
         "7:3 key-unknown: unknown key "netwrk": did you mean network?",
-        "8:44 value-not-allowed: plugin 3 is not flannel or none",
+        "8:44 value-not-allowed: plugin 3 is not flannel or cilium or calico or addon or none",
         "9:3 control-planes-even: there are 2 control planes",
         "10:30 range-over-node: address 10.0.0.11 of cp-1 is in podCIDR 10.0.0.0/16",
         "11:15 node-name-duplicate: name cp-1 is also that of spec.nodes[0]",

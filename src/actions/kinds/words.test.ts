@@ -12,6 +12,14 @@ it('has an example of every kind', () =>
 it('says each action in words', () => {
   expect(`\n${examples.map((action) => kindOf(action).words()).join('\n')}\n`).toMatchInlineSnapshot(`
     "
+    record that shop is changing, and ensure the privileged namespace shop
+    delete Deployment shop/web
+    apply the objects of shop
+    wait until the workloads of shop are rolled out
+    bring the add-on shop to 1.0.0, digest 0123
+    install or upgrade the release shop/shop
+    uninstall the release shop/shop
+    unpin 1 image that no add-on needs any more
     remove /etc/kubernetes/super-admin.conf: a key past all RBAC
     upgrade CoreDNS and kube-proxy: registry.k8s.io/kube-proxy:v1.37.2
     wait until the API server of cp-2 is ready and 10.0.0.12 is an endpoint of the service kubernetes

@@ -28,6 +28,6 @@ describe('the view of a status', () => {
   });
 
   it('asks for less than ten seconds, one question beside the other', () => {
-    expect(statusScript().match(/ &$/gm)).toHaveLength(7);
+    expect(statusScript().match(/ &$/gm)).toHaveLength(8);
   });
 });
