@@ -1,4 +1,4 @@
-# A company's cluster: a load balancer for the API, single sign-on, Cilium without kube-proxy, and pools.
+# A company's cluster: a load balancer for the API, single sign-on, Cilium without kube-proxy, pools, and Argo CD for the rest.
 apiVersion: kubewright.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -12,7 +12,7 @@ spec:
     external: k8s.example.com:443
 
   network:
-    plugin: none # you install Cilium, with kubeProxyReplacement: true
+    plugin: cilium
     podCIDR: 10.128.0.0/14
     nodePodPrefix: 23
 
@@ -51,6 +51,16 @@ spec:
   kubelet:
     config:
       systemReserved: { cpu: 500m, memory: 1Gi }
+
+  addons:
+    charts:
+      # kubewright installs it once. Afterwards, Argo CD manages itself.
+      argo-cd:
+        repository: https://charts.example.com/argo
+        chart: argo-cd
+        version: 9.1.0
+        namespace: argocd
+        bootstrapOnly: true
 
   backup:
     everyHours: 6

@@ -41,6 +41,12 @@ spec:
     modules: [iscsi_tcp]
     sysctls: { fs.inotify.max_user_instances: 1024 }
 
+  # MetalLB, Traefik and local volumes. Keep these addresses out of the router's DHCP range.
+  addons:
+    loadBalancer: { addresses: [192.168.1.240-192.168.1.250] }
+    gateway: { address: 192.168.1.240 }
+    storage: {}
+
   backup:
     everyHours: 24
 

@@ -1,4 +1,4 @@
-# A cluster without internet access. Programs and images come from a bundle: docs/offline.md shows how to make and use one.
+# A cluster without internet access. Programs, images and charts come from a bundle: docs/offline.md shows how to make and use one.
 apiVersion: kubewright.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -35,6 +35,10 @@ spec:
     dataDir: /data/containerd
   kubelet:
     dataDir: /data/kubelet
+
+  addons:
+    loadBalancer: { addresses: [172.20.0.224/28] }
+    storage: { path: /data/volumes }
 
   backup:
     everyHours: 12

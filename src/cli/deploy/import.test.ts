@@ -101,7 +101,7 @@ describe('import', () => {
       "left out: another definition overrides it, or it applies to no node
         ip  hosts.ini:1
         kube_network_plugin  hosts.ini:10
-      left out: kubewright does not install this add-on
+      left out: import does not convert this add-on. Add it under spec.addons
         metallb_enabled  group_vars/k8s_cluster.yml:2
       left out: spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are
         enable_nodelocaldns  group_vars/k8s_cluster.yml:4
@@ -127,6 +127,9 @@ describe('import', () => {
         'ipv6_stack: true',
         'kube_pods_subnet_ipv6: fd85:ee78:d8a6:8607::1:0000/112',
         'kube_service_addresses_ipv6: fd85:ee78:d8a6:8607::1000/116',
+        'metallb_enabled: true',
+        'metallb_config: { address_pools: { primary: { ip_range: [192.0.2.240/28] } } }',
+        'local_path_provisioner_enabled: true',
       ].join('\n'),
     });
     expect(text).not.toContain('TODO');
@@ -135,6 +138,7 @@ describe('import', () => {
       controlPlane: { schedulable: true, scheduler: { extraArgs: { 'bind-address': '::' } } },
       kubeProxy: { mode: 'ipvs', config: { metricsBindAddress: '0.0.0.0:10249', ipvs: { strictARP: true } } },
       network: { ipv6: { serviceCIDR: 'fd85:ee78:d8a6:8607::1000/116' } },
+      addons: { loadBalancer: { addresses: ['192.0.2.240/28'] }, storage: { path: '/opt/local-path-provisioner' } },
       nodes: [{ ipv6Address: '2001:db8::1' }, { ipv6Address: '2001:db8::2' }],
     });
     expect(report).toMatch(/so the file has its default range\n +kube_pods_subnet_ipv6/);

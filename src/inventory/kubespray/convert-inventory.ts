@@ -6,6 +6,7 @@ import type { Inventory } from '../ansible/inventory.ts';
 import { differencesOf } from './differences.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
+import { draftPresets } from './draft-presets.ts';
 import { draftNodes, isControlPlane } from './draft-nodes.ts';
 import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh } from './draft-ssh.ts';
@@ -50,6 +51,7 @@ export function convertInventory(inventory: Inventory, files: VariableFiles, { p
   draftComponents(draft, nodes, first, etcd);
   draftKubeProxy(draft, first);
   draftDualStack(draft, nodes, first);
+  draftPresets(draft, first);
   draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
   const effective = new Set([...nodes.flatMap((node) => node.effective()), ...etcd.effective().filter(({ name }) => name.startsWith('etcd_'))]);

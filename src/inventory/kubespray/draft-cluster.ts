@@ -39,9 +39,9 @@ function draftNetwork(draft: Draft, first: Machine): void {
   const path = [...NETWORK, 'plugin'];
   const plugin = first.take('kube_network_plugin') ?? { value: 'none' };
   const name = textOf(plugin.value) ?? '';
-  draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: name === 'flannel' ? name : 'none' }, 'needed');
-  if (/^(calico|cilium|weave|canal|kube-ovn|kube-router|macvlan)$/.test(name))
-    draft.comments.push({ path, text: `The cluster uses ${name}. kubewright installs only flannel. With none, you install the plugin yourself.` });
+  draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' }, 'needed');
+  if (/^(weave|canal|kube-ovn|kube-router|macvlan)$/.test(name))
+    draft.comments.push({ path, text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.` });
   draft.set([...NETWORK, 'podCIDR'], first.take('kube_pods_subnet'), 'needed');
   draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
 }

@@ -22,7 +22,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
   [/^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/, 'nodes of kubewright reach the API through a local proxy, not through a load balancer'],
-  [/^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/, 'kubewright has no settings for network plugins'],
+  [
+    /^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/,
+    'write settings of the network plugin as values of its chart, under spec.addons.charts',
+  ],
   [
     /dns|^searchdomains$|^ndots$|^resolvconf_mode$/,
     'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
@@ -30,7 +33,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/, 'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd'],
   [
     /^(ingress_|metallb_|dashboard_|cert_manager_|argocd_|local_(path|volume)_provisioner_|registry_|gateway_api_|node_feature_discovery_|krew_)|_csi_/,
-    'kubewright does not install this add-on',
+    'import does not convert this add-on. Add it under spec.addons',
   ],
   [/^kube_oidc_/, 'it has no effect unless kube_oidc_auth is true on the control planes'],
   [/^(kubernetes_)?audit_webhook|^kube_webhook_/, 'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files'],
