@@ -12,6 +12,7 @@ import { Turns } from '../board/turns.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { hostIdOfNode } from '../deploy/planning.ts';
 import { rollOut } from '../maintenance/roll-out.ts';
+import { rolledOut } from '../repair/restart-workload.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
@@ -42,7 +43,10 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
   const turns = new Turns(board, { needs });
   const change = sharedChange(planning);
   const title = mode === 'none' ? 'remove kube-proxy' : `give new pods of kube-proxy the mode ${mode}`;
-  const shared = change && turns.require({ id: 'cluster/kube-proxy-mode', title, on: { anyOf: CONTROL_PLANES }, actions: [goal({ kind: 'kube-proxy-due', mode }), change] });
+  // The step of a chart ends before its pods have the new settings.
+  const takeOver = mode === 'none' ? (planning.parts.network.workloads ?? []).map(({ name }) => means(rolledOut(name))) : [];
+  const shared =
+    change && turns.require({ id: 'cluster/kube-proxy-mode', title, on: { anyOf: CONTROL_PLANES }, actions: [...takeOver, goal({ kind: 'kube-proxy-due', mode }), change] });
   const due = new Set(board.read(undefined, switchDueKey));
   if (due.size === 0) return { shared, last: turns.last() };
   rollOut(planning, {
