@@ -1,7 +1,7 @@
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
@@ -55,7 +55,7 @@ kw_pause=1 kw_until ${WAIT_SECONDS} 'the end of kube-proxy' has_ended
  * ones, so it must start once more. The exit code of the cleanup says little, because it also fails for modes that the kernel lacks.
  */
 const switched = (mode: KubeProxyMode): string => `runs() {
-  [ "$(curl --silent --noproxy '*' --max-time 2 http://127.0.0.1:10249/proxyMode)" = ${mode} ] && case $(modes) in *${mode}*) ;; *) false ;; esac
+  [ "$(curl --silent --noproxy '*' --max-time ${limit(2)} http://127.0.0.1:10249/proxyMode)" = ${mode} ] && case $(modes) in *${mode}*) ;; *) false ;; esac
 }
 await() {
   kw_pause=1 kw_until ${WAIT_SECONDS} 'the rules of kube-proxy in the mode ${mode}' runs && return
