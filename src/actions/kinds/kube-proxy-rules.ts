@@ -1,7 +1,7 @@
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** Deletes the pod of kube-proxy on one node. The next one starts with the current configuration. */
@@ -21,14 +21,14 @@ export interface KubeProxyRulesAction {
 const WAIT_SECONDS = 120;
 
 const deletion = ({ node }: KubeProxyReplacedAction): string =>
-  kubectl('-n', 'kube-system', 'delete', 'pods', '--selector', 'k8s-app=kube-proxy', '--field-selector', `spec.nodeName=${node}`, timeFlag('--timeout', WAIT_SECONDS));
+  kubectl('-n', 'kube-system', 'delete', 'pods', '--selector', 'k8s-app=kube-proxy', '--field-selector', `spec.nodeName=${node}`);
 
 export const kubeProxyReplacedKind: MeansKind<KubeProxyReplacedAction> = {
   words: ({ node }) => `replace the pod of kube-proxy on ${node}`,
   details: (action) => ({ command: deletion(action), restarts: `kube-proxy on ${action.node}` }),
   probes: () => [],
   lasts: () => ({ mostSeconds: WAIT_SECONDS }),
-  script: (action) => ({ shell: deletion(action), inputs: [] }),
+  script: (action) => ({ shell: `${deletion(action)} --timeout=${limit(WAIT_SECONDS)}s`, inputs: [] }),
   startsPods: true,
 };
 

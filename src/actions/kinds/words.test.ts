@@ -240,7 +240,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     taints=$(kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get node cp-1 -o 'jsonpath={range .spec.taints[*]} {.key}:{.effect} {end}')
     case $taints in *" node-role.kubernetes.io/control-plane:NoSchedule "*) kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node cp-1 --overwrite node-role.kubernetes.io/control-plane:NoSchedule- ;; esac
     kube-proxy-due | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate nodes --all --overwrite kubewright.dev/kube-proxy-due=nftables
-    kube-proxy-replaced | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete pods --selector k8s-app=kube-proxy --field-selector spec.nodeName=w-1 --timeout=$((120 * \${KW_FACTOR:-1}))s | restarts kube-proxy on w-1
+    kube-proxy-replaced | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete pods --selector k8s-app=kube-proxy --field-selector spec.nodeName=w-1 | restarts kube-proxy on w-1
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
