@@ -13,6 +13,8 @@ import type { Action, ActionKind } from './action.ts';
 import { compileActions } from './compile.ts';
 import type { Progress } from './kind.ts';
 import { actionKinds, kindOf } from './kinds.ts';
+import { OWN_CONFIG_MAP, keptKey } from '../facts/adoption/adoption-state.ts';
+import { foreignObjects } from '../model/foreign.ts';
 import { registry } from './registry.ts';
 import { anyAction } from './testing/any-action.ts';
 import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
@@ -49,7 +51,6 @@ function hostAtItsTurn(action: Action, host: HostFacts): HostFacts {
 function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
   const { nodes, workloads, etcdMembers } = cluster;
   if (action.kind === 'nodes-ready') return { ...cluster, nodes: { ...Object.fromEntries(action.nodes.map((name) => [name, nodeFact(name, { isReady: false })])), ...nodes } };
-  if (action.kind === 'endpoint-absent') return { ...cluster, apiEndpoints: [action.address] };
   if (action.kind === 'node-returned') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node, { annotations: { [DRAINED_ANNOTATION]: 'begun' } }) } };
   if (action.kind === 'node-drained' || action.kind === 'node-out-of-service') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
   if (action.kind === 'control-plane-schedulable') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
@@ -59,6 +60,17 @@ function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
     return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'rolled-out' || action.kind === 'workload-restarted') return { ...cluster, workloads: { [action.workload]: ROLLING, ...workloads } };
   if (action.kind === 'kubeadm-join' && etcdMembers.state === 'known') return { ...cluster, etcdMembers: known(etcdMembers.value.filter(({ name }) => name !== action.node)) };
+  return withOldEntries(action, cluster);
+}
+
+/** The cluster still has the entries that these actions replace or remove. */
+function withOldEntries(action: Action, cluster: ClusterFacts): ClusterFacts {
+  if (action.kind === 'entry-server' || action.kind === 'entry-restored')
+    return {
+      ...cluster,
+      configMaps: foreignObjects({ [action.configMap]: { [action.key]: 'server: https://old\n' }, [OWN_CONFIG_MAP]: { [keptKey(action)]: 'server: https://older\n' } }),
+    };
+  if (action.kind === 'endpoint-absent') return { ...cluster, apiEndpoints: [action.address] };
   return cluster;
 }
 

@@ -2,6 +2,15 @@ import type { MeansKind } from './kind.ts';
 import { absentKind } from './kinds/absent.ts';
 import { addonObjectAbsentKind, addonObjectsKind, addonReadyKind } from './kinds/addon-objects.ts';
 import { addonBegunKind, addonRecordedKind } from './kinds/addon-recorded.ts';
+import { adoptionBegunKind } from './kinds/adoption-begun.ts';
+import { adoptionClosedKind } from './kinds/adoption-closed.ts';
+import { adoptionStateKind } from './kinds/adoption-state.ts';
+import { balancerAbsentKind } from './kinds/balancer-absent.ts';
+import { entryRestoredKind } from './kinds/entry-restored.ts';
+import { entryServerKind } from './kinds/entry-server.ts';
+import { etcdCertificatesKind } from './kinds/etcd-certificates.ts';
+import { kubeletReportingKind } from './kinds/kubelet-reporting.ts';
+import { etcdPodKind, etcdUnitKind } from './kinds/etcd-switched.ts';
 import { adminLoginKind } from './kinds/admin-login.ts';
 import { apiClientsRestartedKind } from './kinds/api-clients-restarted.ts';
 import { caRotationEndedKind, saKeyRotationEndedKind } from './kinds/ca-rotation-ended.ts';
@@ -112,6 +121,16 @@ export const registry = {
   'helm-release': helmReleaseKind,
   'helm-release-absent': helmReleaseAbsentKind,
   'images-released': imagesReleasedKind,
+  'adoption-begun': adoptionBegunKind,
+  'adoption-closed': adoptionClosedKind,
+  'adoption-state': adoptionStateKind,
+  'balancer-absent': balancerAbsentKind,
+  'entry-restored': entryRestoredKind,
+  'entry-server': entryServerKind,
+  'etcd-certificates': etcdCertificatesKind,
+  'etcd-pod': etcdPodKind,
+  'etcd-unit': etcdUnitKind,
+  'kubelet-reporting': kubeletReportingKind,
   'admin-login': adminLoginKind,
   'api-clients-restarted': apiClientsRestartedKind,
   'api-serving': apiServingKind,

@@ -1,3 +1,7 @@
+import type * as CheckAdoption from './adopt/check-adoption.ts';
+import type * as EndAdoption from './adopt/end-adoption.ts';
+import type * as FileFromHost from './adopt/file-from-host.ts';
+import type * as PlanAdoption from './adopt/plan-cluster-adoption.ts';
 import type * as ApplyCluster from './run/apply-cluster.ts';
 import type * as AuditCluster from './audit/audit-cluster.ts';
 import type * as RepairCluster from './audit/repair-cluster.ts';
@@ -53,6 +57,7 @@ export interface Verbs {
   readonly editedFile: () => Promise<Pick<typeof SaveEditedFile, 'saveEditedFile'>>;
   readonly init: () => Promise<Pick<typeof InitClusterFile, 'newClusterFile' | 'writeClusterFile'> & Pick<typeof AvailableReleases, 'newestRelease'>>;
   readonly import: () => Promise<Pick<typeof ImportInventory, 'importInventory' | 'writeImportedFile'>>;
+  readonly adopt: () => Promise<Pick<typeof CheckAdoption, 'checkAdoption'> & Pick<typeof PlanAdoption, 'planClusterAdoption'> & typeof EndAdoption & typeof FileFromHost>;
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
   readonly explain: () => Promise<Pick<typeof ExplainKey, 'explainKey'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;

@@ -2,6 +2,7 @@ import type { Application, ApplicationText } from '@stricli/core';
 import { buildApplication, buildRouteMap, help, version as versionFlag } from '@stricli/core';
 import { applyCommand } from './deploy/apply-command.ts';
 import { auditCommand } from './audit/audit-command.ts';
+import { adoptCommand } from './adopt/adopt-command.ts';
 import { artifactsCommands } from './artifacts/artifacts-command.ts';
 import { backupCommands } from './etcd/backup-command.ts';
 import { buildCommand } from './help/build-command.ts';
@@ -45,6 +46,7 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
       init: initCommand,
       import: importCommand,
       explain: explainCommand,
+      adopt: adoptCommand,
       plan: planCommand,
       apply: applyCommand,
       node: nodeCommands,

@@ -19,6 +19,7 @@ describe('help', () => {
         kubewright init
         kubewright import INVENTORY
         kubewright explain KEY
+        kubewright adopt
         kubewright plan
         kubewright apply
         kubewright node add|remove|replace|move|reboot|drain|uncordon ...
@@ -62,6 +63,7 @@ describe('help', () => {
         init        write a first cluster file with comments
         import      write a cluster file from a Kubespray inventory
         explain     describe a key of the cluster file, and show its value
+        adopt       take over a running cluster that Kubespray or kubeadm made
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
         node        add, remove, replace, move, reboot and drain nodes

@@ -6,6 +6,12 @@ export const verbs: Verbs = {
   editedFile: () => import('../app/files/save-edited-file.ts'),
   init: async () => ({ ...(await import('../app/files/init-cluster-file.ts')), ...(await import('../app/releases/available-releases.ts')) }),
   import: () => import('../app/import/import-inventory.ts'),
+  adopt: async () => ({
+    ...(await import('../app/adopt/check-adoption.ts')),
+    ...(await import('../app/adopt/end-adoption.ts')),
+    ...(await import('../app/adopt/file-from-host.ts')),
+    ...(await import('../app/adopt/plan-cluster-adoption.ts')),
+  }),
   schema: () => import('../app/files/cluster-file-schema.ts'),
   explain: () => import('../app/files/explain-key.ts'),
   openFleet: () => import('../app/look/open-fleet.ts'),

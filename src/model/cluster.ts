@@ -113,7 +113,12 @@ export interface ClusterWide {
   /** `1.36.3`, without `v`. */
   readonly kubernetesVersion: ClusterScoped<string>;
   /** The name and port of the API in every kubeconfig, cluster-info and kube-proxy. The name belongs to no single node. */
-  readonly endpoint: { readonly host: ClusterScoped<string>; readonly port: ClusterScoped<number> };
+  readonly endpoint: {
+    readonly host: ClusterScoped<string>;
+    readonly port: ClusterScoped<number>;
+    /** Workers also serve the API at this port of their loopback. */
+    readonly workerPort?: 6443;
+  };
   /** An address for people, which one control plane holds. `certSANs` contains it. */
   readonly virtualAddress?: ClusterScoped<string>;
   /** The user's DNS name or load balancer for the API. `certSANs` contains its host. */

@@ -25,7 +25,9 @@ export function encryptionConfig(keys: readonly EncryptionKey[]): string {
   return `${JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources }, null, 2)}\n`;
 }
 
-const KEY = /"name": "(key-[0-9a-f]{8})",\s+"secret": "([A-Za-z0-9+/]{43}=)"|"identity": \{\}/g;
+/** A pattern for the names of keys. kubewright names them `key-0a1b2c3d`. An adopted cluster keeps its name, such as `key` or `key1`. */
+export const KEY_NAME = 'key[-0-9a-z]*';
+const KEY = new RegExp(String.raw`"name": "(${KEY_NAME})",\s+"secret": "([A-Za-z0-9+/]{43}=)"|"identity": \{\}`, 'g');
 
 /** The keys in a text that is exactly such a configuration. Undefined for any other text. */
 export function encryptionKeysIn(text: string): readonly EncryptionKey[] | undefined {

@@ -1,4 +1,5 @@
 import { sha256 } from '../util/sha256.ts';
+import { PLAIN_TEXT } from './encryption-config.ts';
 
 /** Names of the keys on a control plane. The first key encrypts, and every key decrypts. */
 export type HeldKeys = readonly string[];
@@ -27,9 +28,12 @@ export interface KeyRotation {
 
 /** The rest of a rotation, from the keys of all control planes. If all have the same single key, a new rotation starts. Undefined for keys that no rotation leaves behind. */
 export function rotationOf(held: readonly HeldKeys[]): KeyRotation | undefined {
-  const old = oldestOf([...new Set(held.flat())]);
+  const names = [...new Set(held.flat())];
+  // An adopted cluster may read plain text next to a key with any name.
+  const adopted = names.length === 2 && names.includes(PLAIN_TEXT) ? names.find((name) => name !== PLAIN_TEXT) : undefined;
+  const old = adopted === undefined ? oldestOf(names) : PLAIN_TEXT;
   if (old === undefined) return undefined;
-  const next = nextKeyName(old);
+  const next = adopted ?? nextKeyName(old);
   const states = statesOf(old, next);
   const reached = held.map((keys) => states.findIndex((state) => state.join(' ') === keys.join(' ')));
   const [first, last] = [Math.min(...reached), Math.max(...reached)];

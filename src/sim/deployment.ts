@@ -237,11 +237,11 @@ export const cordonsOn =
   };
 
 /** Runs the product's flow in one process, for a user who agrees to every plan. */
-async function carryOut(
+export async function carryOut(
   world: SimWorld,
   plan: (operator: SimOperator) => Promise<RunnablePlan>,
   { onRecord = () => undefined, change = (made) => made }: Hooks = {},
-  { plansAgain = false } = {},
+  { plansAgain = false, command = 'apply' } = {},
 ): Promise<AttemptEnd> {
   const operator = new SimOperator(world);
   const records: RunEvent[] = [];
@@ -258,7 +258,7 @@ async function carryOut(
     if (!operator.isAlive) throw new Killed();
   };
   const end = await runOperation(
-    { command: 'apply', plan: planNow, planNext: plansAgain ? planNow : undefined },
+    { command, plan: planNow, planNext: plansAgain ? planNow : undefined },
     { show: (planned) => plans.push(planned), agrees: async () => true, watch: () => UNWATCHED, onProgress: () => undefined },
     { fleet: operator.fleet, signal: never(), applyCluster: (planned) => runOn(world, planned, { operator, records }, onEvent) },
   ).catch(unlessKilled);

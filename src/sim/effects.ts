@@ -37,10 +37,12 @@ import { ScriptFailed, textOf } from './work.ts';
 import type { Effect, Work } from './work.ts';
 import { systemEffects } from './system-effects.ts';
 import { rebootEffects } from './reboot-effects.ts';
+import { adoptionEffects } from './adoption-effects.ts';
 
 /** Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting. All other kinds do what they predict. */
 const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   ...resetEffects,
+  ...adoptionEffects,
   file: (action, work) => {
     const { path, mode, owner, content } = action;
     const text = textOf(content, work);

@@ -33,7 +33,7 @@ function madeByKubeadm(): SimWorld {
 }
 
 describe('a cluster that kubeadm made, and whose endpoint audit --fix has moved', () => {
-  const refusal = { code: 'refused', message: expect.stringContaining('kubewright did not create') as string, hint: expect.stringContaining('docs/migration.md') as string };
+  const refusal = { code: 'refused', message: expect.stringContaining('kubewright did not create') as string, hint: expect.stringContaining('kubewright adopt') as string };
 
   it('is rejected by apply before any change', async () => {
     const world = madeByKubeadm();

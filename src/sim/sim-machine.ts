@@ -16,6 +16,7 @@ import type { SimLedger } from './ledger-on-disk.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import type { TokensInUse } from './tokens-in-use.ts';
 import type { SimJob } from './sim-job.ts';
+import { ETCD_SWITCH, ETCD_UNIT } from '../shell/adoption-paths.ts';
 
 const ABSENT: FileFact = { type: 'absent' };
 const STOPPED: UnitFact = { load: 'loaded', active: 'inactive', enabled: 'disabled', mainPid: 0 };
@@ -303,7 +304,8 @@ export class SimMachine {
     this.facts = { ...this.facts, platform: { ...this.facts.platform, bootId: `${this.name}-${this.#boots}` } };
     const settings = this.paths('/etc/sysctl.d/').flatMap((path) => [...this.text(path).matchAll(/^(\S+) = (.*)$/gm)]);
     this.set(Object.fromEntries(settings.map(([, name = '', value = '']) => [name, value])));
-    for (const [unit, { enabled }] of Object.entries(this.facts.units)) if (enabled === 'enabled' && this.has(`${UNITS_DIR}/${unit}`)) this.start(unit);
+    const isSwitchedOff = (unit: string): boolean => unit === ETCD_UNIT && this.has(ETCD_SWITCH) && this.has(manifestPath('etcd'));
+    for (const [unit, { enabled }] of Object.entries(this.facts.units)) if (enabled === 'enabled' && !isSwitchedOff(unit) && this.has(`${UNITS_DIR}/${unit}`)) this.start(unit);
   }
 
   /** Command line of a static pod, or an empty list if there is none. */

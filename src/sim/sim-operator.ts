@@ -30,6 +30,8 @@ import { encodeWorkloads } from './encode-workloads.ts';
 import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
 import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
 import { updatesAnswer } from './reboot-effects.ts';
+import { SURVEY_MARK } from '../facts/adoption/survey.ts';
+import { encodeSurvey } from './encode-survey.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -139,6 +141,7 @@ export class SimOperator {
       const seen = world.clusterVia(machine);
       return seen.state === 'known' ? encodeCluster(seen.value) : encodeNoCluster(seen.why);
     }
+    if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine);
     if (upgradeScripts.has(script)) return encodeUpgrade(world.beforeUpgrade, listedOn(world, machine));
     // The simulation has no workloads of users.
     if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;

@@ -18,6 +18,8 @@ import type { ListedWorkloads } from './encode-workloads.ts';
 import type { WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
 import { addressesOf } from '../model/dual-stack.ts';
+import { ETCD_UNIT } from '../shell/adoption-paths.ts';
+import { LOCAL_BALANCERS } from '../planners/adopt/found-cluster.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;
@@ -128,8 +130,7 @@ export class SimWorld {
       (machine) =>
         machine.etcdMemberId === member.id &&
         this.#restarting.get(machine) !== 'etcd' &&
-        machine.hasKubelet &&
-        machine.has(manifestPath('etcd')) &&
+        (machine.has(manifestPath('etcd')) ? machine.hasKubelet : machine.isRunning(ETCD_UNIT)) &&
         !machine.hasExpired(ETCD_PEER) &&
         machine.hasAddress(address),
     );
@@ -154,7 +155,9 @@ export class SimWorld {
   /** Whether a connection from this machine to this server gets an answer. */
   reaches(machine: SimMachine, server: string): boolean {
     if (machine.facts.addresses.some(({ address }) => server === `https://${address}:6443`)) return this.isServing(machine);
-    return machine.isRunning(API_PROXY_UNIT) && [...this.machines.values()].some((other) => this.isServing(other));
+    const named = [...this.machines.values()].find(({ address }) => server === `https://${address}:6443`);
+    if (named !== undefined) return this.isServing(named);
+    return (machine.isRunning(API_PROXY_UNIT) || LOCAL_BALANCERS.some((path) => machine.has(path))) && [...this.machines.values()].some((other) => this.isServing(other));
   }
 
   /** The cluster as the API server on this machine shows it. */

@@ -9,6 +9,7 @@ const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodStrin
 
 export const endpointSchema = z.strictObject({
   mode: z.literal('local').default('local').describe('local: a proxy on every node forwards to healthy control planes'),
+  workerPort: z.literal(6443).optional().describe('workers also serve the API at 127.0.0.1:6443, as with Kubespray. Network plugins that replace kube-proxy may use that address'),
   virtualAddress: form('virtual-address-invalid', isIPv4Address)
     .optional()
     .describe('a free IPv4 address in the network of the control planes, for people and outside programs. One control plane with a ready API server holds it'),

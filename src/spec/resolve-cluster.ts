@@ -93,7 +93,11 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
   return {
     name,
     kubernetesVersion: clusterScoped(spec.kubernetes.version),
-    endpoint: { host: text`api.${name}.kubewright.internal`, port: constant(ENDPOINT_PORT) },
+    endpoint: {
+      host: text`api.${name}.kubewright.internal`,
+      port: constant(ENDPOINT_PORT),
+      ...workerPortOf(spec),
+    },
     ...resolveEndpoint(spec.endpoint),
     ...(logs !== undefined && { auditLogFolder: clusterScoped(logs) }),
     network: {
@@ -244,4 +248,8 @@ function resolveSsh(ssh: ClusterFile['spec']['ssh'], absolute: (path: string) =>
     ...(ssh.identityFile !== undefined && { identityFile: absolute(ssh.identityFile) }),
     ...(ssh.knownHostsFile !== undefined && { knownHostsFile: absolute(ssh.knownHostsFile) }),
   };
+}
+
+function workerPortOf({ endpoint: { workerPort } }: ClusterFile['spec']): { readonly workerPort?: 6443 } {
+  return workerPort === undefined ? {} : { workerPort };
 }

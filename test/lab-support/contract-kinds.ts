@@ -8,6 +8,18 @@ export const KINDS_AFTER_DEPLOYMENT: readonly Kind[] = ['kubeadm-reset', 'member
 /** Kinds that `07-actions` does not compare with their predictions, by the work that needs them. */
 const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'kernel modules, which lab machines share with their host': ['module'],
+  adoptions: [
+    'adoption-begun',
+    'adoption-closed',
+    'adoption-state',
+    'balancer-absent',
+    'entry-restored',
+    'entry-server',
+    'etcd-certificates',
+    'etcd-pod',
+    'etcd-unit',
+    'kubelet-reporting',
+  ],
   'stock machines': ['firewall-rules', 'selinux', 'swap-off'],
   'settings of nodes': ['data-folder', 'runtime-restarted', 'sysctl-restored'],
   'charts and manifests': ['addon-begun', 'addon-object-absent', 'addon-objects', 'addon-ready', 'addon-recorded', 'helm-release', 'helm-release-absent', 'images-released'],

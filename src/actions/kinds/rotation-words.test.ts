@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../action.ts';
 import { kindOf } from '../kinds.ts';
+import { adoptionExamples } from '../testing/adoption-examples.ts';
 import { caRotationExamples } from '../testing/ca-rotation-examples.ts';
 import { saKeyExamples } from '../testing/sa-key-examples.ts';
 
@@ -42,6 +43,25 @@ it('says each action of a rotation of the service account key in words', () => {
     restart the kubelet of w-1, so that its pods get new tokens
     wait 5 minutes, until programs have read their new tokens
     remove the files of the rotation from cp-2
+    "
+  `);
+});
+
+it('says each action of an adoption in words', () => {
+  expect(wordsOf(adoptionExamples)).toMatchInlineSnapshot(`
+    "
+    record the old layout in /var/lib/kubewright/adoption
+    delete the old units and the copies for --undo, and give the old directories to the cluster
+    delete the record of the adoption
+    keep the old shared settings in ConfigMap kube-system/kubewright
+    record that the adoption is finished, and delete the old shared settings
+    remove /etc/kubernetes/manifests/nginx-proxy.yml, and wait until port 6443 is free
+    restore kubeconfig.conf of ConfigMap kube-system/kube-proxy
+    point kubeconfig.conf of ConfigMap kube-system/kube-proxy to https://api.demo.kubewright.internal:7443
+    let kubeadm issue certificates for etcd from /etc/ssl/etcd/ssl/ca.pem
+    stop etcd.service, and run its member as a static pod with the name cp-2
+    remove the static pod of etcd, and start etcd.service with the same data
+    wait until the kubelet of w-1 reports that it is Ready
     "
   `);
 });

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { actionExamples as examples } from '../testing/action-examples.ts';
+import { adoptionExamples } from '../testing/adoption-examples.ts';
 import { caRotationExamples } from '../testing/ca-rotation-examples.ts';
 import { saKeyExamples } from '../testing/sa-key-examples.ts';
 import { actionKinds, kindOf } from '../kinds.ts';
 
 it('has an example of every kind', () =>
   expect(new Set(examples.map(({ kind }) => kind))).toEqual(
-    new Set(actionKinds.filter((kind) => ![...caRotationExamples, ...saKeyExamples].some((other) => other.kind === kind))),
+    new Set(actionKinds.filter((kind) => ![...adoptionExamples, ...caRotationExamples, ...saKeyExamples].some((other) => other.kind === kind))),
   ));
 
 it('says each action in words', () => {
@@ -120,6 +121,12 @@ it('says each action in words', () => {
     set SELinux to permissive mode
     record the data folder /data/containerd in the ledger
     restart containerd.service, and wait until it serves
+    wait until the kubelet of this boot reports w-1 as Ready
+    keep new pods away from w-1
+    reboot, if the system asks for it after the update
+    record the boot IDs of w-1
+    download 1 package
+    install libc6 2.36-9 to 2.36-10
     give vm.max_map_count its earlier value back
     turn swap off
     set net.ipv4.ip_forward = 1
@@ -147,6 +154,14 @@ it('shows of each action what it runs, restarts and writes', () => {
   });
   expect(`\n${shown.join('\n')}\n`).toMatchInlineSnapshot(`
     "
+    addon-begun
+    addon-object-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete --raw /apis/apps/v1/namespaces/shop/deployments/web   # only with the UID u1
+    addon-objects | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache apply --server-side --field-manager=kubewright-shop -f -
+    addon-ready
+    addon-recorded
+    helm-release | helm upgrade --install shop CHART --namespace=shop --server-side=true --skip-crds --reset-values --history-max=5 --wait
+    helm-release-absent | helm uninstall shop --namespace=shop --ignore-not-found --wait
+    images-released | ctr -n k8s.io images label -- registry.example.com/web:1 io.cri-containerd.pinned=
     absent | rm -f /etc/kubernetes/super-admin.conf
     addons-upgraded | kubectl -n kube-system set image deployment/coredns; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     api-serving | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --server https://10.0.0.12:6443 get --raw /readyz
@@ -287,6 +302,12 @@ it('shows of each action what it runs, restarts and writes', () => {
     selinux | setenforce 0
     data-folder
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
+    kubelet-back | kubectl get node w-1
+    node-cordon | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache cordon w-1
+    reboot | systemctl reboot | restarts the machine
+    reboots-noted
+    updates-downloaded
+    updates-installed | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 --no-remove libc6=2.36-10
     sysctl-restored
     swap-off | swapoff -a
     sysctl | sysctl -w net.ipv4.ip_forward=1

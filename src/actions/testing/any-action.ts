@@ -9,6 +9,7 @@ import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
 import { kubeProxyModes } from '../../model/kube-proxy-mode.ts';
 import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from './addon-examples.ts';
+import { constant } from '../../model/scope.ts';
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */
 export const hostileWords = ["it's", '"', '$(touch /x)', '`x`', '${HOME}', ';true', '&', '|x', '>y', '*', '~', '\\', '-rf', '#', '!', 'a b', 'ä€', '%s%n', '', "'\\''"];
@@ -91,6 +92,16 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   }),
   'helm-release-absent': fc.record({ ...ofRelease, crds: fc.array(word) }),
   'images-released': fc.record({ images: fc.array(word) }),
+  'adoption-begun': fc.record({ record: text, manifests: fc.array(path, { maxLength: 2 }) }),
+  'adoption-closed': fc.record({ how: fc.constantFrom('finished', 'undone'), hadEtcdUnit: fc.boolean() }),
+  'adoption-state': fc.record({ state: fc.constantFrom('none', 'begun', 'converted', 'undoing', 'finishing', 'finished') }),
+  'balancer-absent': fc.record({ path }),
+  'entry-restored': fc.record({ configMap: fc.constant('kube-system/kube-proxy'), key: word }),
+  'entry-server': fc.record({ configMap: fc.constant('kube-system/kube-proxy'), key: word, to: fc.constant(constant('https://api.demo.kubewright.internal:7443')) }),
+  'etcd-certificates': fc.record({ authority: path, authorityKey: path, config: text }),
+  'etcd-pod': fc.record({ node, image: word, config: content, health }),
+  'etcd-unit': fc.record({ health }),
+  'kubelet-reporting': fc.record({ node }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'node-reporting': fc.record({ node }),

@@ -4,6 +4,7 @@ import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { Operation } from './operation.ts';
 import type { Runner, RunWatcher, VerifiedOutcome } from './run-and-verify.ts';
 import { runAndVerify } from './run-and-verify.ts';
+import { refuseDuringAdoption } from '../refusals/refuse-during-adoption.ts';
 
 /** The person or the program that has asked for an operation. */
 export interface Requester<P> {
@@ -29,6 +30,8 @@ export type OperationEnd<P> =
 export async function runOperation<P extends RunnablePlan>(operation: Operation<P>, requester: Requester<P>, runner: Runner): Promise<OperationEnd<P>> {
   const { command, planNext } = operation;
   const carryOut = async (planned: P, reached?: string): Promise<OperationEnd<P>> => {
+    // A full etcd could not record the end of an adoption.
+    if (planned.json.steps.length > 0 && !/^(adopt|etcd defrag)/.test(command)) refuseDuringAdoption(planned.snapshot);
     requester.show(planned);
     if (planned.json.steps.length > 0 && !(await requester.agrees(planned))) return { kind: 'declined', planned, reached };
     await operation.beforeRun?.(planned);

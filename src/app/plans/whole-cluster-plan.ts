@@ -80,7 +80,7 @@ export function refuseObstacle({ why, hint }: RotationObstacle): never {
   throw new AppError('refused', `${why}; nothing was changed`, { hint });
 }
 
-function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): void {
+export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): void {
   const unseen = Object.entries(hosts).flatMap(([name, fact]) => (fact.state === 'known' ? [] : [{ name, fact }]));
   if (unseen.length === 0) return;
   throw new AppError('host-unreachable', `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`, {

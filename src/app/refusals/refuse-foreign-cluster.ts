@@ -7,6 +7,7 @@ import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { APPLIED_SETTINGS } from '../../planners/documents/applied-settings.ts';
 import { STORE_DIR } from '../../shell/remote-paths.ts';
+import { refuseDuringAdoption } from './refuse-during-adoption.ts';
 
 const KUBELET = '/usr/local/bin/kubelet';
 
@@ -18,14 +19,20 @@ export const creatorProbes: readonly ProbeRequest[] = [{ probe: 'file', path: KU
  * `audit --fix` leaves them too.
  */
 export function refuseForeignCluster(nodes: readonly ListedNode[], snapshot: Snapshot): void {
-  const { cluster, hosts } = snapshot;
-  if (cluster.state !== 'known' || APPLIED_SETTINGS in cluster.value.configMaps) return;
-  const { trusted } = compareAuthorities(hosts, controlPlaneIds(nodes));
-  if (knownHosts(snapshot).some(([hostId, host]) => trusted.includes(hostId) && hasControlPlaneFiles(host) && hasOwnKubelet(host))) return;
+  const { cluster } = snapshot;
+  refuseDuringAdoption(snapshot, ['begun', 'undoing']);
+  if (cluster.state !== 'known' || isMadeByKubewright(nodes, snapshot)) return;
   throw new AppError('refused', `${cluster.value.via} belongs to a cluster that kubewright did not create; nothing was changed`, {
     details: [`the cluster has no ConfigMap ${APPLIED_SETTINGS}`, `kubewright did not install ${KUBELET} on any control plane that answered`],
-    hint: 'check the addresses in the cluster file. To move from this cluster to kubewright, read docs/migration.md. kubewright audit works on it as it is',
+    hint: 'check the addresses in the cluster file. To take this cluster over, run kubewright adopt --check. kubewright audit works on it as it is',
   });
+}
+
+export function isMadeByKubewright(nodes: readonly ListedNode[], snapshot: Snapshot): boolean {
+  const { cluster, hosts } = snapshot;
+  if (cluster.state === 'known' && APPLIED_SETTINGS in cluster.value.configMaps) return true;
+  const { trusted } = compareAuthorities(hosts, controlPlaneIds(nodes));
+  return knownHosts(snapshot).some(([hostId, host]) => trusted.includes(hostId) && hasControlPlaneFiles(host) && hasOwnKubelet(host));
 }
 
 function hasOwnKubelet({ files }: HostFacts): boolean {

@@ -12,7 +12,7 @@ export const importCommand = buildCommand<ImportFlags, [string]>({
     brief: 'write a cluster file from a Kubespray inventory',
     text: [
       'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. It needs no Ansible, connects to no machine, and replaces no file.',
-      'It reports each variable that it left out, and why. Comments with TODO mark values that you must fill in. Use the file for kubewright audit, or as the start for a new cluster.',
+      'It reports each variable that it left out, and why. Comments with TODO mark values that you must fill in. Use the file for kubewright adopt or audit, or as the start for a new cluster.',
     ].join('\n'),
     examples: ['kubewright import inventory/prod/hosts.yaml', 'kubewright import inventory/prod --out prod.yaml', 'kubewright import inventory/prod/hosts.ini --out -'],
   }),

@@ -34,7 +34,7 @@ describe('import', () => {
     const folder = await folderWith({ 'hosts.ini': HOSTS });
     const out = join(folder, 'cluster.yaml');
     const run = () => runOnBench(['import', join(folder, 'hosts.ini'), '--out', out], { verbs });
-    expect(await run()).toMatchObject({ exitCode: 0, stdout: '', stderr: expect.stringContaining(`wrote ${out} with 2 nodes; next: kubewright audit -f ${out}\n`) });
+    expect(await run()).toMatchObject({ exitCode: 0, stdout: '', stderr: expect.stringContaining(`wrote ${out} with 2 nodes; next: kubewright adopt --check -f ${out}\n`) });
     expect((await readClusterFile(out)).cluster.nodes).toHaveLength(2);
     await writeFile(out, 'mine');
     expect(await run()).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('already exists') });
@@ -63,7 +63,7 @@ describe('import', () => {
     });
     expect(text).toMatchInlineSnapshot(`
       "# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.
-      # kubewright apply does not take over that cluster. docs/migration.md says what this file is good for.
+      # kubewright adopt takes over that cluster, and completes this file from it.
       # docs/cluster-file.md describes every key.
 
       apiVersion: kubewright.dev/v1alpha1

@@ -22,6 +22,6 @@ export async function runImport(this: CliContext, { out }: ImportFlags, inventor
   }
   for (const note of notes) say(terminal, `note: ${note}`);
   for (const todo of todos) say(terminal, `${isFile ? `${out}:` : 'line '}${todo.line}: TODO: ${todo.text}`);
-  const audit = `kubewright audit -f ${quote(out)}`;
-  if (isFile) say(terminal, `wrote ${out} with ${count(nodeCount, 'node')}; next: ${todos.length === 0 ? audit : `resolve ${count(todos.length, 'TODO')}, then run ${audit}`}`);
+  const check = `kubewright adopt --check -f ${quote(out)}`;
+  if (isFile) say(terminal, `wrote ${out} with ${count(nodeCount, 'node')}; next: ${todos.length === 0 ? check : `resolve ${count(todos.length, 'TODO')}, then run ${check}`}`);
 }

@@ -24,6 +24,8 @@ export interface FleetRequest {
   readonly secrets?: boolean;
   /** Whether the command plans the state in the file. Only then are unwise settings reported. */
   readonly judgesFile?: boolean;
+  /** The text of a file that does not exist yet. */
+  readonly text?: string;
   /** Edits of the file. They are not written here. */
   readonly edits?: readonly FileEdit[] | undefined;
 }
@@ -31,12 +33,12 @@ export interface FleetRequest {
 /** Reads the cluster file, and keeps its machines reachable until `use` has ended. Opens no connection if the file has problems. */
 export async function withFleet(
   context: CliContext,
-  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [] }: FleetRequest,
+  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text }: FleetRequest,
   use: (loaded: LoadedFleet) => Promise<void>,
 ): Promise<void> {
   const { terminal, verbs, interruption } = context;
   const { readClusterFile } = await verbs.clusterFile();
-  const loaded = await readClusterFile(file, interruption.signal, { secrets, isDialled: true, edits });
+  const loaded = await readClusterFile(file, interruption.signal, { secrets, isDialled: true, edits, ...(text !== undefined && { text }) });
   for (const warning of judgesFile ? loaded.warnings : []) say(terminal, warning);
   const { cluster, unedited } = loaded;
   const sudoPassword = await sudoPasswordFor(() => [...usersOf(cluster), ...(unedited === undefined ? [] : usersOf(unedited))], sudo, context);

@@ -35,6 +35,7 @@ const noVerbs: Verbs = {
   editedFile: unexpected('editedFile'),
   init: unexpected('init'),
   import: unexpected('import'),
+  adopt: unexpected('adopt'),
   schema: unexpected('schema'),
   explain: unexpected('explain'),
   openFleet: unexpected('openFleet'),

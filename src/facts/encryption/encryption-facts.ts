@@ -1,4 +1,4 @@
-import { PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
+import { KEY_NAME, PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -28,7 +28,7 @@ function formOf(keys: readonly string[]): string {
 export const ENCRYPTION_KEYS = `[ -f ${ENCRYPTION_CONFIG} ] && {
   printf 'file|%s\\n' "$(sha256sum < ${ENCRYPTION_CONFIG} | cut -d' ' -f1)"
   printf 'form|%s\\n' "$(sed 's|${SECRET}|"secret": "${HIDDEN}"|' ${ENCRYPTION_CONFIG} | sha256sum | cut -d' ' -f1)"
-  sed -n -e 's/^ *"name": "\\(key-[0-9a-f]\\{8\\}\\)",$/key|\\1/p' -e 's/^ *"${PLAIN_TEXT}": {}$/key|${PLAIN_TEXT}/p' ${ENCRYPTION_CONFIG}
+  sed -n -e 's/^ *"name": "\\(${KEY_NAME}\\)",$/key|\\1/p' -e 's/^ *"${PLAIN_TEXT}": {}$/key|${PLAIN_TEXT}/p' ${ENCRYPTION_CONFIG}
 }`;
 
 /** Shell that prints all that `parseEncryption` reads. It reads all metrics of the API server, which is too slow for every plan. */
@@ -40,7 +40,7 @@ export const ENCRYPTION_STATE = `${ENCRYPTION_KEYS} && {
 export function parseEncryption(text: string): EncryptionFacts {
   const all = (name: string): readonly string[] => text.split('\n').flatMap((line) => (line.startsWith(`${name}|`) ? [line.slice(name.length + 1)] : []));
   const digest = (name: string): string => all(name).find((value) => /^[0-9a-f]{64}$/.test(value)) ?? '';
-  const keys = all('key').filter((name) => name === PLAIN_TEXT || /^key-[0-9a-f]{8}$/.test(name));
+  const keys = all('key').filter((name) => name === PLAIN_TEXT || new RegExp(`^${KEY_NAME}$`).test(name));
   return { keys: formOf(keys) === digest('form') ? keys : [], digest: digest('file'), loaded: digest('loaded') };
 }
 

@@ -12,7 +12,7 @@ import { plainOf } from './draft.ts';
 
 const HEAD = [
   '# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.',
-  '# kubewright apply does not take over that cluster. docs/migration.md says what this file is good for.',
+  '# kubewright adopt takes over that cluster, and completes this file from it.',
   '# docs/cluster-file.md describes every key.',
   '',
 ];

@@ -26,7 +26,8 @@ export function applyPart(planning: Planning, part: AppliedPart, context: PartCo
   return documents.length === 0 ? [] : [objectsAction(planning, part.title, documents, mainWorkloadOf(part))];
 }
 
-const isOwnKey = (workload: string) => clusterKey(`kubewright installed ${workload}`, ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}), String);
+export const isOwnKey = (workload: string) =>
+  clusterKey(`kubewright installed ${workload}`, ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}), String);
 
 /** The actions that remove an add-on. None if somebody else has installed it. */
 export function removePart(planning: Planning, addon: Addon, context: PartContext): readonly Planned<Action>[] {

@@ -17,7 +17,7 @@ import { coreDnsGoals } from './plan-kubeadm-addons.ts';
 import { digestOf } from './objects-action.ts';
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
-function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
+export function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
   const [map] = appliedSettingsObjects(wide, defaults) as [SharedDocument & { readonly data: object }];
   const digest = digestOf([map]);
   const objects = board.texts.add(sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument));

@@ -135,6 +135,13 @@ export class DraftBoard {
     return this.#probes;
   }
 
+  /** The steps that a planner adds, for callers that must wait for all of them. */
+  addedBy(planner: () => unknown): readonly StepHandle[] {
+    const before = this.#steps.size;
+    planner();
+    return [...this.#steps.keys()].slice(before).map((id) => handle(id, 'planned'));
+  }
+
   /** The planned steps so far, in order. */
   steps(): readonly DeployStep[] {
     return [...this.#steps.values()];

@@ -22,6 +22,7 @@ import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
 import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
+import { isOwnKey } from '../addons/part-actions.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: { readonly isRunning: boolean }): readonly Change[] {
@@ -123,7 +124,11 @@ const isInstalled = (board: DraftBoard, part: Part): boolean => board.read(undef
 
 function addonChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const { unwanted } = partsOf({ wide, defaults: withAsked(defaultsOfCluster(board), wide.defaults) });
-  return unwanted.flatMap((addon) => (addon.key !== undefined && isInstalled(board, addon) ? [setting(`spec.addons.${addon.key}.enabled`, false, true)] : []));
+  return unwanted.flatMap((addon) =>
+    addon.key !== undefined && isInstalled(board, addon) && board.read(undefined, isOwnKey(mainWorkloadOf(addon))) === true
+      ? [setting(`spec.addons.${addon.key}.enabled`, false, true)]
+      : [],
+  );
 }
 
 const setting = (field: string, wanted: unknown, found: unknown, why?: string): ClusterChange => ({ change: 'setting', field, wanted, found, ...(why !== undefined && { why }) });

@@ -39,6 +39,8 @@ export interface Planning {
   readonly addonWork?: readonly AddonWork[] | undefined;
   /** Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user. */
   readonly leftOut: ReadonlyMap<string, string>;
+  /** Set while the cluster is being adopted. Its nodes keep their runtime. */
+  readonly isAdopting?: true;
   /** Set if a backup becomes the contents of the new cluster. */
   readonly restoration?: Restoration | undefined;
   /** Labels and taints of the nodes in that backup. A run that continues a restore has them too. */
@@ -57,7 +59,7 @@ export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 
 /** Properties of the node's host. Undefined if it was not observed. */
-export function traitsOf(planning: Planning, context: NodeContext): HostTraits | undefined {
+export function traitsOf(planning: Pick<Planning, 'board'>, context: NodeContext): HostTraits | undefined {
   return planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
 }
 

@@ -9,7 +9,7 @@ import type { NodeFile } from './patches.ts';
 import type { EndpointHost } from './system.ts';
 
 export const API_PROXY_UNIT = 'kubewright-api-proxy.service';
-const API_PROXY_CONFIG = `${CONFIG_DIR}/api-proxy.cfg`;
+export const API_PROXY_CONFIG = `${CONFIG_DIR}/api-proxy.cfg`;
 export const API_PROXY_CA = `${CONFIG_DIR}/ca.crt`;
 const UNIT_PATH = `/etc/systemd/system/${API_PROXY_UNIT}`;
 export const API_PROXY_INPUTS = [API_PROXY_CONFIG, API_PROXY_CA, UNIT_PATH];
@@ -26,7 +26,7 @@ const CHECKS = {
 /** The API proxy of one node: the endpoint that it serves there, and the control planes behind it. */
 export interface ApiProxy {
   readonly role: Role;
-  readonly endpoint: { readonly host: EndpointHost; readonly port: number };
+  readonly endpoint: { readonly host: EndpointHost; readonly port: number; readonly workerPort?: number };
   readonly upstreams: Membership<ApiUpstream>;
   /** HAProxy is 2.4 or newer, as in every distribution that `apply` accepts. Machines that `audit --fix` repairs may have older ones. */
   readonly knowsConditions?: true;
@@ -72,7 +72,7 @@ const CERTIFIED_CHECKS = 'inter 15s fastinter 1s downinter 2s fall 2 rise 1';
  * such a certificate. So a wrong check cannot cut a cluster off, and no other server gets a connection. As soon as a control plane is ready, HAProxy closes these connections, and
  * clients connect to it.
  */
-function config({ role, endpoint: { host, port }, upstreams, knowsConditions }: ApiProxy): string {
+function config({ role, endpoint: { host, port, workerPort }, upstreams, knowsConditions }: ApiProxy): string {
   // Node names have no colon, so a suffix with one keeps all names unique.
   const servers = (suffix: string, options: (name: string) => string): readonly string[] =>
     upstreams.members.map((upstream) => `  server ${upstream.name}${suffix} ${upstream.address}:${upstream.port}${options(upstream.name)}`);
@@ -98,6 +98,7 @@ function config({ role, endpoint: { host, port }, upstreams, knowsConditions }: 
     '  option redispatch 1',
     'frontend api',
     `  bind 127.0.0.1:${port}`,
+    ...(role === 'worker' && workerPort !== undefined ? [`  bind 127.0.0.1:${workerPort}`] : []),
     '  default_backend checked',
     'backend checked',
     '  balance leastconn',

@@ -3,6 +3,7 @@ import type { Reported } from '../../model/reported.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
 import { INPUTS_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { NodeFile } from './patches.ts';
+import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
 
 /** Modules that containers and their network need. A machine that is a container uses those of its host. */
 const MODULES = ['overlay', 'br_netfilter', 'nf_conntrack'] as const;
@@ -71,7 +72,7 @@ export function withLocalhost(now: string): string {
 export function withoutEndpoint(now: string): string {
   return now
     .split('\n')
-    .filter((line) => !line.endsWith(HOSTS_MARK) && !line.endsWith(LOCALHOST_MARK))
+    .filter((line) => !line.endsWith(HOSTS_MARK) && !line.endsWith(LOCALHOST_MARK) && line !== ADOPTED_REMARK)
     .join('\n');
 }
 

@@ -18,6 +18,7 @@ import type { StepHandle } from '../board/step-handle.ts';
 import { after, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { fetchOf } from './fetch-of.ts';
+import { hasForeignRuntime } from './foreign-runtime.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import { apiServerFiles } from '../files/api-server.ts';
@@ -83,7 +84,7 @@ const BATCHES = 10;
 
 type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
-function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
+export function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
   const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
   return traits === undefined || family === undefined || isHostsFileUnseen(planning, context) ? obstacleOf(traits, family) : prepareActions(planning, context, { traits, family });
@@ -262,6 +263,7 @@ function programActions(planning: Planning, context: NodeContext, isRuntimeKept:
  * turn, so a runtime that is damaged or needs another proxy cannot wait.
  */
 function keepsRuntime(planning: Planning, context: NodeContext): boolean {
+  if (hasForeignRuntime(planning, context)) return true;
   if (!runsOtherKubelet(planning, context) || joinStateOf(planning, context) !== 'joined') return false;
   const { board } = planning;
   const hostId = hostIdOfNode(context);
@@ -298,7 +300,7 @@ function installer(planning: Planning, context: NodeContext, directory: string):
   };
 }
 
-function imageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+export function imageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   const { wide, parts, board, release } = planning;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),

@@ -88,7 +88,7 @@ function namesOf({ items }: LedgerFacts, what: 'links' | 'chains' | 'tables', wh
   return items.filter((item) => item.what === what).flatMap((item) => item[when].split(' ').filter((name) => name !== ''));
 }
 
-const editedHosts = ({ items }: LedgerFacts): boolean => items.some((item) => item.path === HOSTS_FILE && isEdited(item));
+export const editedHosts = ({ items }: LedgerFacts): boolean => items.some((item) => item.path === HOSTS_FILE && isEdited(item));
 
 function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFacts): boolean {
   const now = board.read(hostId, fileKey(HOSTS_FILE));
@@ -96,7 +96,7 @@ function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFact
 }
 
 /** If others have changed the file since, it is edited: only the endpoint's line is removed. */
-function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
+export function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
   const now = board.read(hostId, fileKey(HOSTS_FILE));
   if (!isOurs || now?.type !== 'file' || now.text === undefined) return [];
   return [goal(fileAction({ path: HOSTS_FILE, mode: now.mode, owner: now.owner, content: board.texts.contentOf(withoutEndpoint(now.text)) }, now))];

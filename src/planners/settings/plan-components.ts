@@ -46,9 +46,11 @@ interface ComponentTurn {
   readonly component: ControlPlaneComponent;
   /** Control planes before this one whose API servers do not restart in this run. */
   readonly earlier: readonly NodeContext[];
+  /** Further changes of the manifest. */
+  readonly from?: (text: string) => string;
 }
 
-function planComponent(planning: Planning, context: NodeContext, turns: Turns, { component, earlier }: ComponentTurn): SomeStep {
+export function planComponent(planning: Planning, context: NodeContext, turns: Turns, { component, earlier, from }: ComponentTurn): SomeStep {
   const { board, defaults } = planning;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${context.node.name}/${program}`];
@@ -56,7 +58,7 @@ function planComponent(planning: Planning, context: NodeContext, turns: Turns, {
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
   const command = wantedCommand(component, context, { found, defaults });
-  const text = changedManifest(file.text, { component, command, volumes: volumesOf(component, context.wide, defaults) });
+  const text = changedText(file.text, from, { component, command, volumes: volumesOf(component, context.wide, defaults) });
   if (text === undefined && !runsOtherCommand(board, context, { program, command: found })) return undefined;
   if (text === undefined)
     return turns.add({ id, title: `wait for the settings of ${program}`, on: { hostId }, actions: [goal({ kind: 'component-running', component: program, command: found })] });
@@ -121,4 +123,9 @@ export function healthOf(component: ControlPlaneComponent, context: NodeContext,
     case 'etcd':
       return { server: 'http://127.0.0.1:2381', path: '/readyz' };
   }
+}
+
+function changedText(text: string, from: ComponentTurn['from'], wanted: Parameters<typeof changedManifest>[1]): string | undefined {
+  const base = from?.(text) ?? text;
+  return changedManifest(base, wanted) ?? (base === text ? undefined : base);
 }

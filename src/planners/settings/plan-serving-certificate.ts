@@ -62,7 +62,7 @@ function removedNames({ board, wide }: Planning, { node }: NodeContext): readonl
 }
 
 /** The input from which kubeadm makes the certificate of this node. */
-function certificateConfig({ wide, defaults }: Planning, { node }: NodeContext, certSANs: readonly string[]): string {
+export function certificateConfig({ wide, defaults }: Planning, { node }: NodeContext, certSANs: readonly string[]): string {
   const localAPIEndpoint = { advertiseAddress: node.address.openFor(node.name), bindPort: API_SERVER_PORT };
   const init = { apiVersion: KUBEADM_API, kind: 'InitConfiguration', localAPIEndpoint, nodeRegistration: { name: node.name } };
   const shared = clusterConfiguration(wide, defaults);

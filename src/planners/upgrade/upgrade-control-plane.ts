@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { UpgradedPod } from '../../actions/kinds/upgrade-proof-shell.ts';
-import { configuredVersionKey, podImageKey } from '../../facts/node-versions.ts';
+import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
@@ -16,6 +16,7 @@ import { healthOf, podsProof, servingProof } from '../settings/plan-components.t
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { Gate } from '../board/step-types.ts';
+import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
@@ -32,7 +33,7 @@ interface ControlPlaneTurn {
 export function upgradeControlPlane(planning: Planning, context: NodeContext, { turns, gates, isFirst }: ControlPlaneTurn): void {
   const { board, wide } = planning;
   const version = `v${wide.kubernetesVersion}`;
-  const keepsEtcd = board.read(hostIdOfNode(context), podImageKey('etcd')) === planning.release.images.etcd;
+  const keepsEtcd = board.read(hostIdOfNode(context), podImageKey('etcd')) === etcdImageOf(planning, context);
   turns.require({
     id: upgradeId(context),
     title: `upgrade the control plane to ${version}`,
@@ -58,10 +59,22 @@ export function refuseUpgrade({ board }: Planning, context: NodeContext, why: st
   return board.refuse(upgradeId(context), hostIdOfNode(context), why);
 }
 
-function upgradedPods({ release, defaults }: Planning, context: NodeContext): readonly UpgradedPod[] {
+/** etcd never goes back. An adopted cluster may have a later patch than the one that kubeadm names. */
+function etcdImageOf({ board, release }: Planning, context: NodeContext): string {
+  const running = board.read(hostIdOfNode(context), podImageKey('etcd')) ?? '';
+  const [now, wanted] = [imageVersion(running), release.versions.etcd];
+  return isRelease(now) && minorsBetween(now, wanted) === 0 && compareVersions(now, wanted) > 0 ? running : release.images.etcd;
+}
+
+function upgradedPods(planning: Planning, context: NodeContext): readonly UpgradedPod[] {
+  const { release, defaults } = planning;
   return ORDER.map((component) => {
     const name = CONTROL_PLANE_PROGRAMS[component];
-    return { name, image: release.images[name], health: healthOf(component, context, wantedCommand(component, context, { found: [], defaults })) };
+    return {
+      name,
+      image: name === 'etcd' ? etcdImageOf(planning, context) : release.images[name],
+      health: healthOf(component, context, wantedCommand(component, context, { found: [], defaults })),
+    };
   });
 }
 

@@ -13,6 +13,7 @@ import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from './other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 import { keepingPods } from '../nodes/keeping-pods.ts';
+import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew
@@ -23,7 +24,8 @@ export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'i
   return {
     purpose: 'upgrade',
     isDue: (context) => runsOtherKubelet(planning, context),
-    drains: ({ node }) => minorsBetween(board.read(undefined, kubeletVersionKey(node.name)) ?? '', `v${wide.kubernetesVersion}`) !== 0,
+    drains: (context) =>
+      hasForeignRuntime(planning, context) || minorsBetween(board.read(undefined, kubeletVersionKey(context.node.name)) ?? '', `v${wide.kubernetesVersion}`) !== 0,
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
 }

@@ -9,12 +9,24 @@ import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
 import { STABLE_ENDPOINT, machineFiles } from './machine-files.ts';
+import type { MachineFile } from './machine-files.ts';
 
 const PROGRAMS = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc', 'crictl', 'kubeadm', 'kubelet', 'kubectl'];
-const CONTROL_PLANE_PROGRAMS = ['etcdctl'];
 /** Path below the root of the machine that imports the images. */
 const IMPORTED_FROM = 'var/lib/images';
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
+
+/** How a user or a tool sets machines up before kubeadm. */
+export interface Installation {
+  /** Below the root of a machine. */
+  readonly programFolder: string;
+  readonly ofControlPlanes: readonly string[];
+  readonly files: (machine: Machine, controlPlanes: readonly Machine[], pauseImage: string) => readonly MachineFile[];
+  /** Serves `STABLE_ENDPOINT` on each machine. */
+  readonly hasBalancer: boolean;
+}
+
+const WITH_BALANCER: Installation = { programFolder: 'usr/bin', ofControlPlanes: ['etcdctl'], files: machineFiles, hasBalancer: true };
 
 /** The release that the tests install. */
 export function testedRelease(): Release {
@@ -35,36 +47,36 @@ export async function cachedArtifacts(): Promise<CachedArtifacts> {
  * kubewright. The files of lab machines are on this host, so large ones are copied there. One machine imports the images, and the others get a copy of its
  * runtime's directory.
  */
-export async function installMachines(machines: readonly Machine[], artifacts: CachedArtifacts): Promise<void> {
+export async function installMachines(machines: readonly Machine[], artifacts: CachedArtifacts, how: Installation = WITH_BALANCER): Promise<void> {
   const [first, ...others] = machines;
   if (first === undefined) return;
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
-  await Promise.all([importImages(first, artifacts, controlPlanes), ...others.map((machine) => prepare(machine, artifacts, controlPlanes))]);
+  await Promise.all([importImages(first, artifacts, controlPlanes, how), ...others.map((machine) => prepare(machine, artifacts, controlPlanes, how))]);
   await Promise.all(others.map((machine) => copyInto(join(runtimeOf(machine), '..'), [runtimeOf(first)])));
-  await Promise.all(machines.map((machine) => read(machine, 'systemctl enable -q --now containerd haproxy')));
+  await Promise.all(machines.map((machine) => read(machine, `systemctl enable -q --now containerd${how.hasBalancer ? ' haproxy' : ''}`)));
 }
 
 /** Installs programs and files, and starts nothing. */
-async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[]): Promise<void> {
-  const programs = [...PROGRAMS, ...(machine.role === 'control-plane' ? CONTROL_PLANE_PROGRAMS : [])];
+async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[], how: Installation): Promise<void> {
+  const programs = [...PROGRAMS, ...(machine.role === 'control-plane' ? how.ofControlPlanes : [])];
   await copyInto(
-    join(rootOf(machine), 'usr/bin'),
+    join(rootOf(machine), how.programFolder),
     programs.map((name) => pathOf(artifacts, name)),
   );
   await copyInto(
     join(rootOf(machine), 'opt/cni/bin'),
     CNI_PLUGINS.map((name) => pathOf(artifacts, name)),
   );
-  const files = machineFiles(machine, controlPlanes, testedRelease().images.pause).map(
-    ({ path, text }) => `mkdir -p "$(dirname ${quote(path)})"\nprintf %s ${quote(text)} > ${quote(path)}`,
-  );
+  const files = how
+    .files(machine, controlPlanes, testedRelease().images.pause)
+    .map(({ path, text }) => `mkdir -p "$(dirname ${quote(path)})"\nprintf %s ${quote(text)} > ${quote(path)}`);
   const units = ['systemctl daemon-reload', 'sysctl -q --system 2> /dev/null || true', 'systemctl enable -q kubelet'];
-  await read(machine, ['set -e', ...files, `echo '127.0.0.1 ${STABLE_ENDPOINT.host}' >> /etc/hosts`, ...units].join('\n'));
+  await read(machine, ['set -e', ...files, ...(how.hasBalancer ? [`echo '127.0.0.1 ${STABLE_ENDPOINT.host}' >> /etc/hosts`] : []), ...units].join('\n'));
 }
 
 /** Imports the images of all roles on one machine, and stops its runtime. */
-async function importImages(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[]): Promise<void> {
-  await prepare(machine, artifacts, controlPlanes);
+async function importImages(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[], how: Installation): Promise<void> {
+  await prepare(machine, artifacts, controlPlanes, how);
   const archives = ['images-control-plane', 'images-node'].map((name) => pathOf(artifacts, name));
   await copyInto(join(rootOf(machine), IMPORTED_FROM), archives);
   const imports = archives.map((path) => `ctr -n k8s.io images import --local /${IMPORTED_FROM}/${basename(path)} > /dev/null`);

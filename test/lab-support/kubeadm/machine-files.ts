@@ -6,7 +6,7 @@ export const STABLE_ENDPOINT = { host: 'api.story.example', port: 8443 } as cons
 const API_SERVER_PORT = 6443;
 
 /** A file on a machine, with its content. */
-interface MachineFile {
+export interface MachineFile {
   readonly path: string;
   readonly text: string;
 }

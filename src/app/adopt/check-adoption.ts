@@ -1,0 +1,128 @@
+import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { judgedReportJson } from '../../contract/report.ts';
+import type { FindingJson, ReportJson } from '../../contract/report.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { recordOn } from '../../facts/adoption/adoption-record.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { adoptionProbes } from '../../planners/adopt/adoption-probes.ts';
+import { checkEtcd, checkMembers } from '../../planners/adopt/check/check-etcd.ts';
+import { checkMachines, checkNodes } from '../../planners/adopt/check/check-nodes.ts';
+import { compareSettings } from '../../planners/adopt/check/compare-settings.ts';
+import { Notes } from '../../planners/adopt/check/notes.ts';
+import { configurationOf, readClusterSettings } from '../../planners/adopt/check/read-cluster-settings.ts';
+import { readFlags } from '../../planners/adopt/check/read-flags.ts';
+import { readKubeProxy } from '../../planners/adopt/check/read-kube-proxy.ts';
+import { readKubelets } from '../../planners/adopt/check/read-kubelets.ts';
+import { readRuntimes } from '../../planners/adopt/check/read-runtime.ts';
+import { controlPlanesOf } from '../../planners/adopt/found-cluster.ts';
+import type { FoundCluster } from '../../planners/adopt/found-cluster.ts';
+import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
+import { plainVersion } from '../../util/plain-version.ts';
+import type { Consent } from '../consents/consents.ts';
+import { judgePreflight } from '../deploy/preflight.ts';
+import type { LoadedCluster } from '../files/cluster-file.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import { creatorProbes, isMadeByKubewright } from '../refusals/refuse-foreign-cluster.ts';
+import { completeFile } from './complete-file.ts';
+import type { CompletedFile } from './complete-file.ts';
+import { lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
+
+/** As in `--allow api-pause`. */
+const API_PAUSE = 'api-pause';
+
+const UNTRIED: FindingJson = {
+  code: 'adopt-untried',
+  severity: 'warning',
+  title: 'the conversion has never run on machines',
+  evidence: ['it was tested only in a simulation, and so was --undo'],
+  why: 'a fault in it can stop the control plane of this cluster',
+  fix: 'try it on a copy of the cluster, and take a backup with your old tool. Then add --allow adopt-untried',
+};
+
+export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
+  /** Its errors are the reasons against the adoption. It is not ok while a warning lacks its `--allow`. */
+  readonly report: ReportJson;
+  readonly found: FoundCluster;
+  /** The `--allow` flags that its warnings need. */
+  readonly flags: readonly string[];
+}
+
+/** Looks at the cluster, completes its file, and lists what an adoption converts and what prevents it. Changes nothing. Throws `refused` if there is nothing to adopt. */
+export async function checkAdoption(given: LoadedCluster, context: SettleContext, allowed: readonly Consent[]): Promise<AdoptionCheck> {
+  const look = await lookAtAll(given.cluster, [...preflightProbes, ...creatorProbes, ...adoptionProbes], context);
+  const { snapshot, found } = withSurveys(look, await surveyNodes(given.cluster, look, context));
+  const notes = new Notes();
+  checkNodes(found, notes);
+  const hasOtherNodes = notes.findings().length > 0;
+  const isResumed = isContinued(given, found, snapshot);
+  const { loaded, findings } = isResumed ? { loaded: given, findings: [] } : readCluster(given, { found, snapshot }, notes);
+  // Preflight would take the machines of other nodes for new ones.
+  const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, snapshot, context, [])).report;
+  const all: readonly FindingJson[] = [
+    ...notes.findings().map(({ repair: _repair, ...finding }) => finding),
+    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found)]),
+    ...(preflight?.findings ?? []),
+    ...findings,
+  ];
+  const open = all.filter(({ severity, code, node }) => severity === 'warning' && !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)));
+  const report = judgedReportJson(all, preflight?.unknown ?? [], open.length === 0 && all.every(({ severity }) => severity !== 'error'));
+  return { loaded, report, found, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
+}
+
+/** Whether an earlier run has started this adoption. Then the cluster no longer shows its old settings, and the file has them. */
+function isContinued({ cluster, desired, path }: LoadedCluster, { facts, nodes }: FoundCluster, snapshot: Snapshot): boolean {
+  const state = adoptionStateOf(facts);
+  const records = nodes.flatMap(({ host }) => recordOn(host) ?? []);
+  const refuse = (message: string, hint: string): never => {
+    throw new AppError('refused', `${message}; nothing was changed`, { hint });
+  };
+  if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
+  if (state === 'finishing') refuse('the cluster is adopted already', 'run kubewright adopt --finish again');
+  if (state === 'finished' || (state === 'none' && records.length === 0 && isMadeByKubewright(cluster.nodes, snapshot)))
+    refuse('kubewright keeps this cluster already', 'use kubewright apply');
+  if (records.some((record) => record.desired !== desired))
+    refuse(
+      `${path} has changed since the adoption started`,
+      state === 'converted' ? 'run kubewright adopt --finish, then apply' : 'put the earlier file back, or run kubewright adopt --undo',
+    );
+  return state !== 'none' || records.length > 0;
+}
+
+function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found: FoundCluster; readonly snapshot: Snapshot }, notes: Notes): CompletedFile {
+  const held = configurationOf(found);
+  checkMachines(found, given.cluster.wide.endpoint.port, notes);
+  checkMembers(found, notes);
+  checkEtcd(found, presumedRelease(plainVersion(found.facts.version)), notes);
+  if (held === undefined) {
+    notes.reject('adopt-setting', 'ConfigMap kube-system/kubeadm-config is missing or cannot be read', {
+      fix: 'adopt takes only clusters that kubeadm has set up. Kubespray uses it too',
+    });
+    return { loaded: undefined, findings: [] };
+  }
+  readClusterSettings(found, held, notes);
+  readFlags({ found, held, notes });
+  readKubelets(found, notes);
+  readKubeProxy(found, notes);
+  readRuntimes(found, notes);
+  const completed = completeFile(given, notes);
+  if (completed.loaded !== undefined) compareSettings({ cluster: completed.loaded.cluster, snapshot, found, held }, notes);
+  return completed;
+}
+
+/** The warning for clusters whose other control planes cannot serve while one restarts. */
+function pauses(found: Pick<FoundCluster, 'nodes'>): readonly FindingJson[] {
+  const { length } = controlPlanesOf(found);
+  if (length > 2) return [];
+  const evidence = [length === 1 ? 'the cluster has one control plane' : 'two members of etcd have no majority while one of them restarts'];
+  return [
+    {
+      code: API_PAUSE,
+      severity: 'warning',
+      title: 'the API pauses while etcd or the API server restarts',
+      evidence,
+      why: 'pods keep running, but nothing can change for up to a minute each time',
+      fix: `choose a quiet time, and add --allow ${API_PAUSE}`,
+    },
+  ];
+}

@@ -1,0 +1,49 @@
+import { parseAuditHost } from '../../app/audit/parse-audit-host.ts';
+import { parseConsent } from '../../app/consents/consent-words.ts';
+import { fileAliases, sourceFlag, verifyFlag } from '../flags/flags.ts';
+import { buildCommand } from '../help/build-command.ts';
+import { describeCommand } from '../help/describe.ts';
+import { carryOutFlags } from '../run/carry-out-command.ts';
+import type { AdoptFlags } from './adopt.ts';
+
+export const adoptCommand = buildCommand<AdoptFlags, []>({
+  loader: async () => (await import('./adopt.ts')).adopt,
+  parameters: {
+    flags: {
+      ...carryOutFlags,
+      host: {
+        kind: 'parsed',
+        parse: parseAuditHost,
+        optional: true,
+        placeholder: 'USER@ADDRESS',
+        brief: 'a control plane; kubewright finds the other nodes and writes a new cluster file',
+      },
+      identityFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'private key for --host; by default ssh chooses' },
+      knownHosts: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'known host keys for --host; by default those of your ssh' },
+      check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only list what is converted, what stays, and what prevents the adoption' },
+      undo: { kind: 'boolean', optional: true, withNegated: false, brief: 'restore the old layout; no data is lost' },
+      finish: { kind: 'boolean', optional: true, withNegated: false, brief: 'delete the old layout; --undo is not possible afterwards' },
+      allow: {
+        kind: 'parsed',
+        parse: parseConsent,
+        optional: true,
+        variadic: ',',
+        placeholder: 'CODE[=NODE]',
+        brief: 'continue despite this warning, such as adopt-untried or api-pause',
+      },
+      ...sourceFlag,
+      ...verifyFlag,
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'take over a running cluster that Kubespray or kubeadm made',
+    text: [
+      "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.",
+      'The conversion was tested only in a simulation, so it needs --allow adopt-untried.',
+      'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
+      'Until --finish, --undo restores the old layout, and other commands that change the cluster are rejected.',
+    ].join('\n'),
+    examples: ['kubewright adopt --check', 'kubewright adopt', 'kubewright adopt --host root@10.0.0.11', 'kubewright adopt --undo', 'kubewright adopt --finish'],
+  }),
+});

@@ -1,0 +1,141 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { PlannedAdoption } from '../../app/adopt/plan-cluster-adoption.ts';
+import { artifactNarrator } from '../../app/artifacts/artifact-narrator.ts';
+import { checkAccessFiles } from '../../app/audit/check-access.ts';
+import type { AuditHost } from '../../app/audit/open-audit.ts';
+import type { Consent } from '../../app/consents/consents.ts';
+import { deployOperation } from '../../app/deploy/deploy-operation.ts';
+import type { Operation } from '../../app/flow/operation.ts';
+import { PREVIEW } from '../../app/flow/purpose.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { exitCodes } from '../../errors/codes.ts';
+import { renderReport } from '../../render/findings.ts';
+import { renderPlan } from '../../render/plan.ts';
+import type { CliContext } from '../context.ts';
+import { exitWith } from '../context.ts';
+import { consentWords } from '../flags/allow-words.ts';
+import { fileWords, sourceFlagWords } from '../flags/flags.ts';
+import type { SourceFlag } from '../flags/flags.ts';
+import { sudoWords } from '../flags/sudo-flags.ts';
+import { carryOutCommand } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import { carryOut } from '../run/carry-out.ts';
+import type { Wording } from '../run/carry-out.ts';
+import { invocationOf, refuseTakeOver } from '../run/invocation.ts';
+import { settleContextOf, withFleet } from '../run/with-fleet.ts';
+import type { FleetRequest } from '../run/with-fleet.ts';
+import { answer, say } from '../terminal.ts';
+
+export interface AdoptFlags extends CarryOutFlags, SourceFlag {
+  readonly host?: AuditHost;
+  readonly identityFile?: string;
+  readonly knownHosts?: string;
+  readonly check?: boolean;
+  readonly undo?: boolean;
+  readonly finish?: boolean;
+  readonly allow?: readonly Consent[];
+  readonly verify: boolean;
+}
+
+const DEFAULT_PATH = 'cluster.yaml';
+const GOAL = "the cluster has kubewright's layout";
+
+export async function adopt(this: CliContext, flags: AdoptFlags): Promise<void> {
+  const modes = (['check', 'undo', 'finish'] as const).filter((mode) => flags[mode] === true);
+  const [mode] = modes;
+  if (modes.length > 1) throw new AppError('usage', `--${modes.join(' and --')} cannot be used together`, { hint: 'to see the plan of --undo or --finish, add --dry-run' });
+  if (flags.host === undefined && (flags.identityFile ?? flags.knownHosts) !== undefined)
+    throw new AppError('usage', '--identity-file and --known-hosts are only for --host', { hint: 'write them into the cluster file, below spec.ssh' });
+  if (mode === 'undo' || mode === 'finish') return end(this, flags, mode);
+  return mode === 'check' ? check(this, flags) : convert(this, flags);
+}
+
+/** With `--host`, the file does not exist yet. */
+async function fileOf(context: CliContext, { host, file = DEFAULT_PATH, identityFile, knownHosts, ...sudo }: AdoptFlags): Promise<Pick<FleetRequest, 'text'>> {
+  if (host === undefined) return {};
+  if (existsSync(file))
+    throw new AppError('usage', `--host writes a new cluster file, and ${file} exists`, { hint: 'remove --host to use that file, or name another one with -f FILE' });
+  const access = { ...(identityFile !== undefined && { identityFile: resolve(identityFile) }), ...(knownHosts !== undefined && { knownHostsFile: resolve(knownHosts) }) };
+  checkAccessFiles(access);
+  // A node can report any address as its own, and that machine would get the password.
+  if (sudoWords(sudo) !== '')
+    throw new AppError('usage', '--host cannot be used with a password for sudo', { hint: 'write the nodes into a cluster file with kubewright init or kubewright import' });
+  return { text: await (await context.verbs.adopt()).fileFromHost(host, access, context.interruption.signal) };
+}
+
+async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
+  refuseTakeOver(flags, '--check');
+  await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: true, ...(await fileOf(context, flags)) }, async ({ loaded, fleet }) => {
+    const { report, flags: needed } = await (await context.verbs.adopt()).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
+    const hasErrors = report.findings.some(({ severity }) => severity === 'error');
+    answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
+    say(
+      context.terminal,
+      `next: ${hasErrors ? 'fix the errors, and check again' : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`}`,
+    );
+    exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
+  });
+}
+
+async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
+  const { verbs, terminal } = context;
+  const invocation = await invocationOf(context, flags);
+  if (invocation === undefined) return;
+  const { purpose } = invocation;
+  await withFleet(
+    context,
+    { file: flags.file, sudo: flags, onlyLooks: purpose.kind === 'preview', secrets: true, ...(await fileOf(context, flags)) },
+    async ({ loaded, fleet }) => {
+      const { planClusterAdoption } = await verbs.adopt();
+      const request = { ...settleContextOf(context, fleet, purpose), source: flags.source };
+      const deployment = deployOperation(loaded, { ...request, verify: flags.verify }, verbs);
+      const operation: Operation<PlannedAdoption> = {
+        command: 'adopt',
+        plan: () => planClusterAdoption(loaded, { ...request, onArtifact: artifactNarrator(request.onProgress) }),
+        beforeRun: async (planned) => {
+          const { edited, ...written } = planned.loaded;
+          if (flags.host !== undefined) await (await verbs.import()).writeImportedFile(written.path, written.text);
+          await deployment.beforeRun?.(flags.host === undefined ? planned : { ...planned, loaded: written });
+          if (edited !== undefined) say(terminal, `wrote the settings of the running cluster into ${written.path}`);
+        },
+        verify: (planned) => deployment.verify?.(planned),
+      };
+      await carryOut(context, invocation, { operation, fleet, wording: wordingOf(flags) });
+    },
+  );
+}
+
+function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
+  const own = `${fileWords(flags.file)}${sudoWords(flags)}`;
+  const again = `kubewright adopt${own}${sourceFlagWords(flags.source)}${consentWords(flags.allow ?? [])}`;
+  return {
+    again,
+    preview:
+      ({ report }) =>
+      (plan, paint) =>
+        `${report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`}${renderPlan(plan, { paint, nothing: GOAL })}`,
+    unasked: () => ({ command: 'adopt', hint: 'run the same command with --dry-run to see the plan, then with --yes' }),
+    closing: (_planned, { verification }) => ({
+      goal: GOAL,
+      next: [
+        `kubewright adopt --finish${own}, when your workloads are well. Until then, kubewright adopt --undo${own} goes back`,
+        'do not run Kubespray or kubeadm upgrade on this cluster any more',
+      ],
+      ...(verification !== undefined && verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${own}` }),
+    }),
+  };
+}
+
+async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finish'): Promise<void> {
+  if (flags.host !== undefined) throw new AppError('usage', `--${mode} needs the cluster file of the adoption, not --host`, { hint: 'name it with -f FILE' });
+  await carryOutCommand(context, flags, {
+    command: `adopt --${mode}`,
+    goal: mode === 'undo' ? 'the cluster has its old layout' : 'the adoption is finished',
+    next: mode === 'undo' ? ['kubewright audit shows the faults of the old layout'] : ['kubewright backup, and keep the cluster file in version control'],
+    plan: async (loaded, settle) => {
+      const { planAdoptionUndo, planAdoptionFinish } = await context.verbs.adopt();
+      return (mode === 'undo' ? planAdoptionUndo : planAdoptionFinish)(loaded, settle);
+    },
+  });
+}

@@ -1,0 +1,28 @@
+import type { NodeContext } from '../../model/cluster.ts';
+import type { Planning } from '../deploy/planning.ts';
+import type { FoundNode } from './found-cluster.ts';
+import type { FoundKey } from './found-keys.ts';
+
+/** A node of the file, and how it runs now. */
+export interface AdoptedNode {
+  readonly context: NodeContext;
+  readonly found: FoundNode;
+}
+
+/** What all stages of an adoption share. */
+export interface Adoption {
+  readonly planning: Planning;
+  readonly desired: string;
+  readonly nodes: readonly AdoptedNode[];
+  /** The leader of etcd comes last. */
+  readonly controlPlanes: readonly AdoptedNode[];
+  /** The image for members that run as units. */
+  readonly etcdImage: 'etcd' | 'etcd-bridge';
+  /** The key for Secrets, without its value. */
+  readonly key: Omit<FoundKey, 'secret'> | undefined;
+}
+
+/** The URL of the endpoint, as kubeconfigs have it. */
+export function endpointServer({ wide: { endpoint } }: Pick<NodeContext, 'wide'>): string {
+  return `https://${endpoint.host}:${endpoint.port}`;
+}

@@ -1,0 +1,83 @@
+import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
+import { controlPlanesOf, hasEtcdUnit } from '../found-cluster.ts';
+import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
+import type { FoundConfiguration } from './read-cluster-settings.ts';
+
+interface Place {
+  readonly component: ControlPlaneComponent;
+  readonly node: FoundNode;
+  readonly found: FoundCluster;
+  readonly held: FoundConfiguration;
+}
+
+/** Without `flag`, the cluster file needs no entry. `note` says what changes, if anything does. */
+interface Converted {
+  readonly flag?: Flag;
+  readonly note?: string;
+}
+
+/** Flags that users cannot set, with the values that the components have anyway. */
+const DEFAULTS: Readonly<Record<ControlPlaneComponent, readonly string[]>> = {
+  apiServer: ['anonymous-auth=true', 'endpoint-reconciler-type=lease', 'etcd-prefix=/registry'],
+  controllerManager: ['cidr-allocator-type=RangeAllocator'],
+  scheduler: [],
+  etcd: ['proxy=off', 'enable-v2=false', 'strict-reconfig-check=true'],
+};
+
+/** The only differences between the running flags and those of the cluster file. */
+export function convertedFlag(flag: Flag, place: Place): Converted {
+  const [name, value] = flag;
+  if (DEFAULTS[place.component].includes(`${name}=${value}`)) return {};
+  switch (place.component) {
+    case 'apiServer':
+      return ofApiServer(flag, place);
+    case 'controllerManager':
+      return ofControllerManager(flag, place);
+    case 'scheduler':
+      return { flag };
+    case 'etcd':
+      return ofEtcd(flag, place);
+  }
+}
+
+function ofApiServer(flag: Flag, { node, found }: Place): Converted {
+  const [name, value] = flag;
+  if (name === 'advertise-address' && value !== node.address && controlPlanesOf(found).some(({ address }) => address === value))
+    return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
+  if (hasEtcdUnit(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
+  return { flag };
+}
+
+function ofControllerManager(flag: Flag, { held }: Place): Converted {
+  const [name, value] = flag;
+  // The cluster file has the size as spec.network.nodePodPrefix, and the name as metadata.name.
+  if (/^node-cidr-mask-size(-ipv4)?$/.test(name) || (name === 'cluster-name' && value === held.clusterName)) return {};
+  if (name === 'allocate-node-cidrs' && value === 'false') return { note: 'gives each Node a podCIDR. Your network plugin does not use it, and --undo leaves it there' };
+  return { flag };
+}
+
+/** Flags that only the first start of a member reads. */
+const OF_FIRST_START = /^initial-cluster(-state|-token)?$/;
+const OF_CERTIFICATES = /^(peer-)?(cert-file|key-file|trusted-ca-file)$/;
+const PROBED = 'http://127.0.0.1:2381';
+
+function ofEtcd(flag: Flag, { node }: Place): Converted {
+  const [name, value] = flag;
+  if (OF_FIRST_START.test(name)) return {};
+  if (name === 'listen-client-urls')
+    return {
+      flag: [
+        name,
+        value
+          .split(',')
+          .toSorted((a, b) => Number(b.includes('//127.')) - Number(a.includes('//127.')))
+          .join(','),
+      ],
+    };
+  if (!hasEtcdUnit(node)) return { flag };
+  // kubeadm turns the check on with a feature gate.
+  if (name === 'name' || OF_CERTIFICATES.test(name) || `${name}=${value}` === 'experimental-initial-corrupt-check=true') return {};
+  if (name === 'experimental-watch-progress-notify-interval') return { flag: ['watch-progress-notify-interval', value] };
+  if (name === 'listen-metrics-urls' && !value.split(',').includes(PROBED) && !value.includes('0.0.0.0:2381')) return { flag: [name, `${value},${PROBED}`] };
+  return { flag };
+}

@@ -1,0 +1,60 @@
+import { posix } from 'node:path';
+import { podIn } from '../../facts/adoption/found-pod.ts';
+import type { FoundPod } from '../../facts/adoption/found-pod.ts';
+import type { Survey } from '../../facts/adoption/survey.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { MANIFESTS_DIR, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { componentOf } from '../../facts/machine/components.ts';
+import type { ComponentName } from '../../facts/machine/programs.ts';
+import type { Role } from '../../model/cluster.ts';
+import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
+import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+
+/** A node of the cluster file, as it runs. */
+export interface FoundNode {
+  readonly name: string;
+  readonly role: Role;
+  readonly address: string;
+  readonly host: HostFacts;
+  readonly survey: Survey;
+}
+
+/** A cluster that other software made, with all nodes of the file. */
+export interface FoundCluster {
+  readonly facts: ClusterFacts;
+  readonly nodes: readonly FoundNode[];
+}
+
+export const controlPlanesOf = ({ nodes }: Pick<FoundCluster, 'nodes'>): readonly FoundNode[] => nodes.filter(({ role }) => role === 'control-plane');
+
+export type Flag = readonly [name: string, value: string];
+
+/** The flags of a running process. For etcd, they include its environment. */
+export function runningFlags({ host, survey }: FoundNode, program: ComponentName): readonly Flag[] {
+  const processes = [...survey.processes, ...host.processes];
+  return (componentOf({ processes }, program)?.settings ?? []).map(({ name, value }) => [name, value]);
+}
+
+export const runningFlag = (node: FoundNode, program: ComponentName, flag: string): string | undefined => runningFlags(node, program).findLast(([name]) => name === flag)?.[1];
+
+export const podOf = ({ survey }: FoundNode, component: ControlPlaneComponent): FoundPod | undefined => podIn(survey.texts.get(manifestPath(CONTROL_PLANE_PROGRAMS[component])));
+
+/** Whether the member of this control plane does not run as a static pod. */
+export const hasEtcdUnit = ({ role, survey }: FoundNode): boolean => role === 'control-plane' && !survey.texts.has(manifestPath('etcd'));
+
+/** Kubespray has the certificates in another folder, to which kubeadm's is a link. Returns the text with kubeadm's folder. */
+export function withUsualPki(text: string, { files }: Pick<HostFacts, 'files'>): string {
+  const link = files[PKI_DIR];
+  if (link?.type !== 'link') return text;
+  const folder = posix.resolve(posix.dirname(PKI_DIR), link.target);
+  return text === folder ? PKI_DIR : text.replaceAll(`${folder}/`, `${PKI_DIR}/`);
+}
+
+/** The manifests with which Kubespray serves the API on the loopback of workers. */
+export const LOCAL_BALANCERS: readonly string[] = ['nginx-proxy.yml', 'haproxy.yml'].map((name) => `${MANIFESTS_DIR}/${name}`);
+
+export const balancersOf = ({ role, survey }: FoundNode): readonly string[] => (role === 'worker' ? LOCAL_BALANCERS.filter((path) => survey.texts.has(path)) : []);
+
+/** Kubespray's CA for etcd. */
+export const UNIT_ETCD_CA = { authority: '/etc/ssl/etcd/ssl/ca.pem', authorityKey: '/etc/ssl/etcd/ssl/ca-key.pem' } as const;

@@ -1,0 +1,108 @@
+import type { Action } from '../../actions/action.ts';
+import { ETCD_WORK_DIR } from '../../actions/kinds/etcd-certificates.ts';
+import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
+import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
+import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
+import { encryptionFactsKey } from '../../facts/keys.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { PLAIN_TEXT } from '../../model/encryption-config.ts';
+import type { Planned, Slot } from '../../plan/plan.ts';
+import { slotId } from '../../plan/plan.ts';
+import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
+import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
+import { after } from '../board/step-handle.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
+import { artifactsOf, hostIdOfNode, isControlPlane, traitsOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { phaseConfiguration } from '../documents/kubeadm-node.ts';
+import { clusterConfiguration } from '../documents/kubeadm-shared.ts';
+import { nodeText } from '../documents/shared-text.ts';
+import { HOSTS_FILE, endpointsIn, hostsText, withLocalhost } from '../files/system.ts';
+import { fileOfNode } from '../machine/file-of-node.ts';
+import { artifactRef, blobOf } from '../machine/artifact-refs.ts';
+import { actionsOrObstacle, imageActions } from '../machine/prepare.ts';
+import type { AdoptedNode, Adoption } from './adoption.ts';
+import { UNIT_ETCD_CA, balancersOf, hasEtcdUnit } from './found-cluster.ts';
+import { isOfKubelet } from './kubelet-paths.ts';
+
+/** The key for Secrets that the API servers use already. It passes through the workstation's memory. */
+export const KEY_SLOT: Slot<'text'> = { slot: slotId('adopted-encryption-key'), type: 'text', secret: true, shown: 'key that encrypts Secrets' };
+
+/** The goals of a deployment on this machine. The check has rejected machines that kubewright cannot prepare. */
+export function machineGoals({ planning }: Adoption, { context }: AdoptedNode): readonly Planned<Action>[] {
+  const actions = actionsOrObstacle(planning, context);
+  if (typeof actions === 'string') throw new Error(`${context.node.name} has passed the check of an adoption, but ${actions}`);
+  return actions;
+}
+
+/** Drafts everything that only adds files, then the backup, then the mark in the cluster. Nothing restarts. Returns the steps that all later ones need. */
+export function planBeginning(adoption: Adoption): readonly StepHandle[] {
+  const { planning, nodes, controlPlanes } = adoption;
+  const { board } = planning;
+  const prepared = nodes.flatMap((node) => planMachine(adoption, node));
+  const [first] = controlPlanes;
+  // A later snapshot would replace the one with the old layout.
+  const saved =
+    first !== undefined && board.read(undefined, adoptionStateKey) === 'none'
+      ? board.addMeans({
+          id: `${first.found.name}/save-etcd`,
+          title: 'back up etcd and the keys',
+          on: { hostId: hostIdOfNode(first.context) },
+          needs: after(...prepared),
+          actions: [means({ kind: 'etcd-saved', node: first.found.name, name: 'before-adoption' })],
+        })
+      : undefined;
+  const actions = [goal({ kind: 'adoption-state', state: 'begun' })];
+  return [...prepared, board.add({ id: 'cluster/begin-adoption', title: 'keep the old shared settings', on: { anyOf: CONTROL_PLANES }, needs: after(saved), actions })];
+}
+
+function planMachine(adoption: Adoption, node: AdoptedNode): readonly StepHandle[] {
+  const { planning } = adoption;
+  const { context, found } = node;
+  const on = { hostId: hostIdOfNode(context) };
+  const own = machineGoals(adoption, node).flatMap((each) => (isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)]));
+  const actions = [recordGoal(adoption, node), ...own, ...etcdCertificates(adoption, node), ...keyGoals(adoption, node)];
+  const machine = planning.board.add({ id: `${found.name}/prepare`, title: 'record the old layout, and prepare the machine', on, actions });
+  const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
+  return [machine, planning.board.add({ id: `${found.name}/images`, title: 'import images', on, needs: after(machine), actions: images })];
+}
+
+/** Marks `/etc/hosts` as that of an adopted node. It keeps another name of the endpoint from `audit --fix`, because kubelets use that until their turn. */
+function withAdoptedHosts(planning: Planning, { context, found }: AdoptedNode, planned: Planned<Action>): Planned<Action> {
+  const { endpoint } = planning.wide;
+  const now = found.host.files[HOSTS_FILE];
+  if (planned.action.kind !== 'file' || planned.action.path !== HOSTS_FILE || now?.type !== 'file') return planned;
+  const { text = '' } = now;
+  if (text.includes(ADOPTED_REMARK)) return planned;
+  const earlier = endpointsIn(text).flatMap((name) => (name === endpoint.host ? [] : [`127.0.0.1 ${name} # the API endpoint before the adoption`]));
+  return goal(
+    fileOfNode(planning, context, { path: HOSTS_FILE, mode: now.mode, text: hostsText(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), endpoint) }),
+  );
+}
+
+function recordGoal({ planning, desired }: Adoption, { found }: AdoptedNode): Planned<Action> {
+  const servers = kubeconfigsOf(found.role).map((path) => [path, found.host.kubeconfigs[path]?.server ?? ''] as const);
+  const record: AdoptionRecord = { desired, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) };
+  const ofControlPlane = (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const).map(manifestPath).filter((path) => found.survey.texts.has(path));
+  return goal({ kind: 'adoption-begun', record: planning.board.texts.add(`${JSON.stringify(record, undefined, 2)}\n`), manifests: [...ofControlPlane, ...balancersOf(found)] });
+}
+
+function etcdCertificates({ planning }: Adoption, { context, found }: AdoptedNode): readonly Planned<Action>[] {
+  const traits = traitsOf(planning, context);
+  if (!hasEtcdUnit(found) || traits === undefined) return [];
+  const documents = [phaseConfiguration(context, traits), { ...clusterConfiguration(planning.wide, planning.defaults), certificatesDir: ETCD_WORK_DIR }];
+  return [goal({ kind: 'etcd-certificates', ...UNIT_ETCD_CA, config: planning.board.texts.add(documents.map(nodeText).join('---\n')) })];
+}
+
+/** The same key in kubewright's file. A later round may have changed that file since. */
+function keyGoals({ planning, key }: Adoption, { context }: AdoptedNode): readonly Planned<Action>[] {
+  if (key === undefined || !isControlPlane(context) || planning.board.read(hostIdOfNode(context), encryptionFactsKey)?.digest !== '') return [];
+  return [goal({ kind: 'encryption-keys', path: ENCRYPTION_CONFIG, keys: [key.name, ...(key.readsPlainText ? [PLAIN_TEXT] : [])], given: { name: key.name, slot: KEY_SLOT } })];
+}
+
+function laterEtcd({ planning, etcdImage }: Adoption, { context, found }: AdoptedNode): readonly Planned<Action>[] {
+  if (etcdImage !== 'etcd-bridge' || !hasEtcdUnit(found)) return [];
+  const ref = artifactRef(artifactsOf(planning, context), 'images-etcd-bridge');
+  return [goal({ kind: 'images', archive: ref.name, blob: blobOf(ref), images: ref.images, ...(planning.wide.pull !== undefined && { isPulled: true as const }) })];
+}

@@ -1,0 +1,76 @@
+import type { Action } from '../../actions/action.ts';
+import { certificateKey, fileKey } from '../../facts/keys.ts';
+import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import type { Planned } from '../../plan/plan.ts';
+import { after, isPlanned } from '../board/step-handle.ts';
+import type { StepHandle } from '../board/step-handle.ts';
+import { goal, means } from '../board/step-types.ts';
+import type { Turns } from '../board/turns.ts';
+import { hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
+import { fileOfNode } from '../machine/file-of-node.ts';
+import { planProxy } from '../nodes/plan-proxy.ts';
+import { certificateConfig } from '../settings/plan-serving-certificate.ts';
+import type { AdoptedNode, Adoption } from './adoption.ts';
+import { balancersOf } from './found-cluster.ts';
+
+const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
+
+/** Drafts the endpoint's name in all certificates, then the proxies, then a proof on each node that its proxy works. Nothing uses the endpoint yet. */
+export function planEndpoint({ planning, nodes, controlPlanes }: Adoption, turns: Turns): void {
+  for (const { context } of controlPlanes) planName(planning, context, turns);
+  const needs = turns.needs();
+  turns.waitFor(
+    ...nodes.map(({ context, found }) => {
+      // The old balancer still has the port.
+      const proxy = planProxy(planning, balancersOf(found).length > 0 ? withoutWorkerPort(context) : context, undefined, needs);
+      return isPlanned(proxy) ? planProof(planning, context, proxy) : undefined;
+    }),
+  );
+}
+
+export function withoutWorkerPort(context: NodeContext): NodeContext {
+  const { workerPort: _port, ...endpoint } = context.wide.endpoint;
+  return { ...context, wide: { ...context.wide, endpoint } };
+}
+
+function planName(planning: Planning, context: NodeContext, turns: Turns): void {
+  const { board, wide } = planning;
+  const { name, address } = context.node;
+  const hostId = hostIdOfNode(context);
+  const [file, now = []] = [board.read(hostId, fileKey(CERTIFICATE)), board.read(hostId, certificateKey(CERTIFICATE))];
+  const names = [wide.endpoint.host, ...wide.certSANs].filter((wanted) => !now.includes(wanted));
+  if (file?.type !== 'file' || names.length === 0) return;
+  const action = goal({
+    kind: 'serving-names',
+    names,
+    certificate: CERTIFICATE,
+    key: `${PKI_DIR}/apiserver.key`,
+    authority: CLUSTER_CA,
+    authorityKey: `${PKI_DIR}/ca.key`,
+    was: file.sha256,
+    config: board.texts.add(certificateConfig(planning, context, [...now, ...names])),
+    shownAt: `${address.openFor(name)}:${API_SERVER_PORT}`,
+  });
+  turns.add({ id: `${name}/serving-certificate`, title: `add ${wide.endpoint.host} to the certificate of the API server`, on: { hostId }, actions: [action] });
+}
+
+function planProof({ board, wide, ca }: Planning, context: NodeContext, proxy: StepHandle): StepHandle {
+  const actions = [means({ kind: 'endpoint-answers', host: wide.endpoint.host, port: wide.endpoint.port, authority: board.texts.add(ca ?? '') })];
+  return board.addMeans({ id: `${context.node.name}/prove-endpoint`, title: 'try the endpoint', on: { hostId: hostIdOfNode(context) }, needs: after(proxy), actions });
+}
+
+/** Drafts the moment at which kubewright's proxy takes the port of Kubespray's. By then, the kubelet and kube-proxy no longer use that port. */
+export function planBalancer({ planning }: Adoption, { context, found }: AdoptedNode, turns: Turns): void {
+  if (balancersOf(found).length === 0) return;
+  const actions: readonly Planned<Action>[] = [
+    ...balancersOf(found).map((path) => means({ kind: 'balancer-absent', path })),
+    ...apiProxyFiles(apiProxyOf(context)).map((file) => goal(fileOfNode(planning, context, file))),
+    goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
+    means({ kind: 'endpoint-answers', host: planning.wide.endpoint.host, port: API_SERVER_PORT, authority: planning.board.texts.add(planning.ca ?? '') }),
+  ];
+  turns.add({ id: `${found.name}/replace-balancer`, title: `serve 127.0.0.1:${API_SERVER_PORT} with kubewright's proxy`, on: { hostId: hostIdOfNode(context) }, actions });
+}

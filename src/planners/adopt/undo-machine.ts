@@ -1,0 +1,47 @@
+import type { Action } from '../../actions/action.ts';
+import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
+import { fileKey, ledgerKey } from '../../facts/keys.ts';
+import { MANIFESTS_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { formOf } from '../../facts/ledger/ledger-facts.ts';
+import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import type { HostId, Planned } from '../../plan/plan.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import { goal, means } from '../board/step-types.ts';
+import { API_PROXY_CONFIG } from '../files/api-proxy.ts';
+import { HOSTS_FILE } from '../files/system.ts';
+import { editedHosts, hostsActions } from '../reset/plan-machine-reset.ts';
+import { decideWhatGoes } from '../reset/what-goes.ts';
+import { isKubeletPath } from './kubelet-paths.ts';
+
+export const undoMachineProbes: readonly ProbeRequest[] = [{ probe: 'ledger' }, { probe: 'file', path: HOSTS_FILE, text: true }];
+
+const OWN_TREE = '/usr/local/lib/kubewright';
+
+/**
+ * What the adoption has changed. The ledger also has what the running cluster changes by itself, such as its directories and its network, and that stays. So
+ * does the API server's certificate, because its old key is gone. The manifests have steps of their own.
+ */
+function changedItems(ledger: LedgerFacts): readonly LedgerItem[] {
+  const isKept = ({ path }: LedgerItem): boolean => path === `${PKI_DIR}/apiserver.crt` || path.startsWith(`${MANIFESTS_DIR}/`);
+  return decideWhatGoes(ledger).items.filter((item) => (item.path === OWN_TREE || ['file', 'directory', 'unit'].includes(formOf(item))) && !isKept(item));
+}
+
+export const kubeletItems = (ledger: LedgerFacts): readonly LedgerItem[] => changedItems(ledger).filter(({ path }) => isKubeletPath(path));
+
+/** Removes the rest, when nothing uses the proxy or kubeadm's certificates for etcd any more. */
+export function machineUndoActions(board: DraftBoard, hostId: HostId, { hadEtcdUnit }: AdoptionRecord): readonly Planned<Action>[] {
+  const ledger = board.read(hostId, ledgerKey);
+  if (ledger === undefined) return [];
+  const rest = changedItems(ledger).filter(({ path }) => !isKubeletPath(path));
+  const started = rest.filter((item) => formOf(item) === 'unit' && !item.was.endsWith(' active')).map(({ path }) => path);
+  // An earlier step of this plan may write the proxy's settings again.
+  const proxy = board.read(hostId, fileKey(API_PROXY_CONFIG));
+  const items = rest.map((item) => (item.path === API_PROXY_CONFIG && proxy?.type === 'file' ? { ...item, digest: proxy.sha256 } : item));
+  return [
+    ...started.map((unit) => means({ kind: 'unit-absent', unit, files: [] })),
+    goal({ kind: 'given-back', items: items.filter(({ path }) => !started.includes(path)) }),
+    ...hostsActions(board, hostId, { isEdited: editedHosts(ledger) }),
+    goal({ kind: 'adoption-closed', how: 'undone', hadEtcdUnit }),
+  ];
+}

@@ -1,0 +1,16 @@
+import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
+import { fileKey } from '../../facts/keys.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import { STORE_DIR } from '../../shell/remote-paths.ts';
+import { hostIdOfNode, joinStateOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+
+/** Whether an adopted node still has the containerd from before. Only an upgrade replaces it, after a drain. */
+export function hasForeignRuntime(planning: Planning, context: NodeContext): boolean {
+  const { board, isAdopting } = planning;
+  if (isAdopting === true) return true;
+  if (joinStateOf(planning, context) !== 'joined') return false;
+  const program = board.read(hostIdOfNode(context), fileKey('/usr/local/bin/containerd'));
+  if (program === undefined || (program.type === 'link' && program.target.startsWith(`${STORE_DIR}/`))) return false;
+  return (board.read(undefined, adoptionStateKey) ?? 'none') !== 'none';
+}

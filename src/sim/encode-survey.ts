@@ -1,0 +1,33 @@
+import { printTexts } from '../facts/probes/file-texts.ts';
+import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { ETCD_UNIT } from '../shell/adoption-paths.ts';
+import { encodeCluster } from './encode-cluster.ts';
+import type { SimMachine } from './sim-machine.ts';
+import type { SimWorld } from './sim-world.ts';
+
+/** The command of the unit of etcd, one word a line. */
+export const ETCD_UNIT_COMMAND = '/etc/etcd.env';
+const SIM_ETCD_VERSION = '3.6.8';
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const RUNC = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n";
+
+/** The answer to `surveyScript`. It has the texts of all files. */
+export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
+  const running = machine.observed(0).processes.map(({ name, args }) => ({ args, unit: name === 'kubelet' ? 'kubelet.service' : '' }));
+  const ofUnit = machine.isRunning(ETCD_UNIT) && !machine.has(manifestPath('etcd')) ? [{ args: machine.text(ETCD_UNIT_COMMAND).split('\n'), unit: ETCD_UNIT }] : [];
+  const processes = [...running, ...ofUnit, { args: ['/usr/local/bin/containerd'], unit: 'containerd.service' }];
+  const seen = world.clusterVia(machine);
+  const ofCluster = seen.state === 'known' ? (JSON.parse(encodeCluster(seen.value)) as Record<string, string>) : {};
+  const status = Buffer.from(ofCluster['status'] ?? '', 'base64').toString('utf8');
+  const sections = {
+    texts: printTexts(machine.paths('/').map((path) => [path, machine.text(path)] as const)),
+    processes: processes.map(({ args, unit }, pid) => `${pid}|1|${base64(`${args.join('\0')}\0`)}|${unit}|\n`).join(''),
+    runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
+    defaults: `${RUNC}SystemdCgroup = false\n`,
+    settings: `${RUNC}SystemdCgroup = true\n`,
+    ...(seen.state === 'known' && { dns: '10.96.0.3\n', plugin: '', status: status.replaceAll('"Status":{', `"Status":{"version":"${SIM_ETCD_VERSION}",`) }),
+  };
+  const answered = Object.entries(sections).flatMap(([name, text]) => [[name, base64(text)] as const, [`${name}.exit`, 0] as const]);
+  return JSON.stringify({ ...ofCluster, ...Object.fromEntries(answered) });
+}

@@ -1,0 +1,51 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { labPaths } from '../../../src/lab/lab-paths.ts';
+import { flannelManifest } from '../kubeadm/flannel.ts';
+import { askEach, read } from '../on-machine.ts';
+import { cachedKubectl, kubectl } from '../operator-kubectl.ts';
+import type { OperatorKubectl } from '../operator-kubectl.ts';
+import type { Machine, TestLab } from '../test-lab.ts';
+
+/** For a cluster in Kubespray's layout. The second worker joins after the adoption. */
+export const KUBESPRAY_LAB: TestLab = { name: 'kwspray', subnet: '10.88.190.0/24', controlPlanes: 3, workers: 2 };
+/** For a cluster as kubeadm's documentation makes it. The second worker joins after the adoption. */
+export const DOCUMENTED_LAB: TestLab = { name: 'kwdocs', subnet: '10.88.191.0/24', controlPlanes: 1, workers: 2 };
+
+/** Installs flannel in a cluster that other software has built, and waits until it works. Returns its administrator, who uses the last control plane. */
+export async function settleForeign(machines: readonly Machine[], directory: string): Promise<OperatorKubectl> {
+  const server = machines.findLast(({ role }) => role === 'control-plane')!;
+  const [kubeconfig, manifest] = [join(directory, 'admin.conf'), join(directory, 'flannel.json')];
+  writeFileSync(kubeconfig, await read(server, 'cat /etc/kubernetes/admin.conf', { isSecret: true }), { mode: 0o600 });
+  writeFileSync(manifest, JSON.stringify(flannelManifest()));
+  const operator = { program: await cachedKubectl(), kubeconfig, server: `https://${server.address}:6443` };
+  await kubectl(operator, 'apply', '--filename', manifest);
+  await kubectl(operator, 'create', 'secret', 'generic', 'before', '--from-literal=word=kept');
+  await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=180s');
+  await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=180s');
+  return operator;
+}
+
+/** The flags of `adopt` that find the cluster through this machine. */
+export function hostFlags({ lab, address }: Machine): readonly string[] {
+  const { identityFile, knownHostsFile } = labPaths(lab);
+  return ['--host', `root@${address}`, '--identity-file', identityFile, '--known-hosts', knownHostsFile];
+}
+
+const LAYOUT = `cd /etc
+for f in kubernetes/manifests/* systemd/system/kubelet.service* systemd/system/kubelet.service.d/* systemd/system/etcd.service systemd/system/kubewright* hosts; do
+  [ ! -f "$f" ] || echo "$f $(sed '/--advertise-address=/d' "$f" | sha256sum)"
+done
+grep 'server:' kubernetes/admin.conf kubernetes/kubelet.conf kubernetes/scheduler.conf 2> /dev/null
+systemctl is-active etcd kubelet kubewright-api-proxy
+tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline`;
+
+/** Units, manifests and servers of each machine, except the address that an API server advertises. */
+export const layoutOf = (machines: readonly Machine[]): Promise<ReadonlyMap<string, string>> => askEach(machines, (machine) => read(machine, LAYOUT));
+
+/** The IDs of all containers, except those of static pods and of kube-proxy. */
+export async function workloadContainers(operator: OperatorKubectl): Promise<readonly string[]> {
+  const fields = 'jsonpath={range .items[*]}{.metadata.ownerReferences[0].kind} {.metadata.name} {.status.containerStatuses[*].containerID}{"\\n"}{end}';
+  const lines = (await kubectl(operator, 'get', 'pods', '--all-namespaces', '-o', fields)).split('\n');
+  return lines.filter((line) => line !== '' && !/^Node | kube-proxy-/.test(line));
+}

@@ -1,0 +1,40 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { testAdoption } from '../lab-support/adoption/adoption-tests.ts';
+import { KUBESPRAY_LAB } from '../lab-support/adoption/foreign-cluster.ts';
+import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
+import { mustKubewright } from '../lab-support/kubewright.ts';
+import { ask } from '../lab-support/on-machine.ts';
+import { kubectl } from '../lab-support/operator-kubectl.ts';
+
+const lab = testAdoption(KUBESPRAY_LAB, buildLikeKubespray);
+const { file, directory } = lab;
+const UNATTENDED = ['-f', file, '--yes', '--source', 'go'];
+const oldSecret = (): Promise<string> => kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}');
+
+it('removes the first control plane, where no old unit starts again', async () => {
+  const [first] = lab.machines;
+  await mustKubewright(['node', 'remove', first!.name, ...UNATTENDED]);
+  expect((await ask(first!, 'systemctl is-active etcd kubelet containerd; ls -A /etc/kubernetes /var/lib/etcd /etc/ssl/etcd | grep -c -v -e : -e "^$"')).stdout).toBe(
+    'inactive\ninactive\ninactive\n0\n',
+  );
+});
+
+it('upgrades by one minor version, which replaces containerd', async () => {
+  writeFileSync(file, readFileSync(file, 'utf8').replace('version: 1.36.3', 'version: 1.37.2'));
+  await mustKubewright(['apply', ...UNATTENDED]);
+  expect((await ask(lab.machines[1]!, 'readlink /usr/local/bin/containerd')).stdout).toContain('/kubewright/store/');
+  expect(await oldSecret()).toBe(btoa('kept'));
+});
+
+it('backs up and restores, and a Secret from before the adoption stays readable', async () => {
+  const [key, identity] = [await generateX25519Identity(), join(directory, 'backup.key')];
+  writeFileSync(identity, key, { mode: 0o600 });
+  const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
+  const { name } = (parse(readFileSync(file, 'utf8')) as { readonly metadata: { readonly name: string } }).metadata;
+  await mustKubewright(['restore', (JSON.parse(made.stdout) as { readonly path: string }).path, '--identity', identity, '--allow', `replace=${name}`, ...UNATTENDED]);
+  expect(await oldSecret()).toBe(btoa('kept'));
+});
