@@ -81,7 +81,7 @@ describe('help', () => {
         rotate      replace keys of a running cluster
         recover     bring the API back after most control planes were lost
         reset       remove the cluster and restore its machines
-        kubeconfig  print a kubeconfig for administrators
+        kubeconfig  print a kubeconfig for administrators or for one user
         artifacts   manage the programs and images for nodes
         lab         create machines on this host to try kubewright
         schema      print the JSON Schema of the cluster file, for editors
