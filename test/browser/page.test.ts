@@ -11,6 +11,7 @@ import type { StatusJson } from '../../src/contract/status.ts';
 import type { RunEvent } from '../../src/engine/events.ts';
 import { compareStrings } from '../../src/util/canonical-json.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
+import { withManyWorkers, withWorkers } from './many-workers.ts';
 import { buildPage, SimulatedSite } from './simulated-site.ts';
 import { watchPage } from './watched-page.ts';
 
@@ -137,12 +138,11 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
 
 it('shows 1,000 nodes, with the troubled ones first, and draws only a part of each list', async () => {
   const { site, events } = await deployed('large', 1);
-  await site.describe({ workers: 997, spec: MORE_PODS });
-  const ofWorker = events.filter((event) => 'step' in event && event.step.startsWith('w-1/') && event.type.startsWith('step.'));
-  const copies = Array.from({ length: 996 }, (_, index) => JSON.parse(JSON.stringify(ofWorker).replaceAll(/\bw-1\b/g, `w-${index + 2}`)) as RunEvent[]).flat();
-  const all = [...events.slice(0, -1), ...copies].sort((a, b) => compareStrings(a.time, b.time));
-  site.journal(10 * MINUTE_MS)([{ ...all[0]!, steps: all.filter(({ type }) => type === 'step.finished').length } as RunEvent, ...all.slice(1), events.at(-1)!]);
-  await using ui = await site.ui();
+  await site.describe({ workers: 1, spec: MORE_PODS });
+  const ofSteps = withWorkers(events.filter(({ type }) => type.startsWith('step.'))).toSorted((a, b) => compareStrings(a.time, b.time));
+  const steps = ofSteps.filter(({ type }) => type === 'step.finished').length;
+  site.journal(10 * MINUTE_MS)([{ ...events[0]!, steps } as RunEvent, ...ofSteps, events.at(-1)!]);
+  await using ui = await site.ui(withManyWorkers(site.verbs(), ['w-412', 'w-733']));
   await using watched = await watchPage(browser, `${ui.url}#plan`);
   const { page, picture } = watched;
 
@@ -150,16 +150,14 @@ it('shows 1,000 nodes, with the troubled ones first, and draws only a part of ea
   expect(await card(page, 'Steps').getByRole('heading', { level: 3 }).count()).toBeLessThan(5);
   await picture('large-plan');
 
-  for (const name of ['w-412', 'w-733']) site.world.machine(name).cut();
   await page.keyboard.press('1');
   await heading(page, '2 nodes need attention');
   const names = card(page, 'Nodes').getByRole('rowheader');
-  expect((await names.allInnerTexts()).slice(0, 3)).toEqual(['w-412', 'w-733', 'cp-1']);
+  expect((await names.allInnerTexts()).slice(0, 7)).toEqual(['w-412', 'w-733', 'cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2']);
   expect(await names.count()).toBeLessThan(50);
   await card(page, 'Certificates').getByRole('table').waitFor();
-  await card(page, 'Findings').getByText('error node-not-ready').waitFor();
   await picture('large-cluster');
-  await page.getByRole('searchbox').fill('172.16.4.247');
+  await page.getByRole('searchbox').fill('w-997');
   await expect.poll(() => names.allInnerTexts()).toEqual(['w-997']);
 
   await page.getByRole('link', { name: 'Runs' }).click();

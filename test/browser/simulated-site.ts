@@ -16,7 +16,6 @@ import type { RunEvent } from '../../src/engine/events.ts';
 import { encodeRecord } from '../../src/engine/journal.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { verbs as realVerbs } from '../../src/main/verbs.ts';
-import { growWorld } from '../../src/sim/grow-world.ts';
 import type { SimMachine } from '../../src/sim/sim-machine.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
@@ -25,7 +24,6 @@ import { simulatedVerbs } from '../docs/simulated-verbs.ts';
 
 /** The simulation takes milliseconds for what takes seconds on machines. */
 const SLOWER = 100;
-const PER_BLOCK = 250;
 
 export async function buildPage(folder: string): Promise<PageFiles> {
   await bundlePage(join(import.meta.dirname, '../..'), folder);
@@ -73,13 +71,13 @@ export class SimulatedSite {
     return this.#world!;
   }
 
-  /** Writes the file. Machines that it adds are copies of `w-1`. */
+  /** Writes the file. The first call also creates the machines. */
   async describe({ workers, spec }: Shape): Promise<void> {
     const nodes = [
       ...[1, 2, 3].map((number) => ({ name: `cp-${number}`, address: `172.16.0.${10 + number}`, role: 'control-plane' })),
       ...Array.from({ length: workers }, (_, index) => ({
         name: `w-${index + 1}`,
-        address: `172.16.${1 + Math.floor(index / PER_BLOCK)}.${1 + (index % PER_BLOCK)}`,
+        address: `172.16.1.${index + 1}`,
         role: 'worker',
       })),
     ];
@@ -88,7 +86,6 @@ export class SimulatedSite {
     writeFileSync(this.file, stringify(file));
     const { cluster } = await readClusterFile(this.file);
     this.#world ??= new SimWorld(cluster, new VirtualClock());
-    if (nodes.length > this.#world.machines.size) this.#world = growWorld(this.#world, cluster, 'w-1');
   }
 
   verbs(): Partial<Verbs> {

@@ -1,5 +1,6 @@
 import type { StatusJson, StatusNodeJson } from '../../contract/status.ts';
 import { nodeStateWords } from '../../render/node-state.ts';
+import { byName } from '../parts/by-name.ts';
 import type { Tone } from '../parts/surfaces.tsx';
 
 const SOON_DAYS = 30;
@@ -12,7 +13,8 @@ export interface NodeHealth {
 }
 
 export function healthOfNodes({ nodes, via }: StatusJson): readonly NodeHealth[] {
-  return nodes.map((node) => {
+  const ordered = nodes.toSorted((a, b) => byName(a.role, b.role) || byName(a.name, b.name));
+  return ordered.map((node) => {
     const words = nodeStateWords(node, via !== null);
     return { node, words, tone: toneOf(node, words) };
   });

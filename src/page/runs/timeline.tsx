@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { formatDuration } from '../../render/duration.ts';
 import { groupsOf } from '../../render/findings.ts';
+import { byName } from '../parts/by-name.ts';
 import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, percent, sentence } from '../parts/surfaces.tsx';
@@ -10,7 +11,6 @@ const FIRST_LANES = 24;
 const MOST_TICKS = 8;
 const TICK_SECONDS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600];
 const NO_NODE = 'any node';
-const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 /** The time of a run so far. */
 export interface Span {
