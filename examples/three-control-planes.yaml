@@ -1,5 +1,5 @@
 # A highly available cluster: three control planes and three workers. Any one control plane may fail.
-# To use it, replace the addresses. Lines that are commented out show every other setting, as examples. docs/cluster-file.md describes each key.
+# To use it, replace the addresses. Lines that are commented out show most other settings, as examples. docs/cluster-file.md describes each key.
 apiVersion: kubewright.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -11,7 +11,7 @@ spec:
 
   # Every node has its own proxy, which connects to any healthy control plane. You need no load balancer.
   # People reach the API at your DNS name or load balancer. Or the control planes hold an address for them, with virtualAddress: 10.0.0.100.
-  # endpoint: { mode: local, external: k8s.example.com }
+  # endpoint: { mode: local, external: k8s.example.com } # after an adoption, it may have workerPort: 6443
 
   # The ranges must not overlap with your networks, and cannot change later. Each node gets a /24 of podCIDR.
   network:

@@ -11,7 +11,7 @@ const INTRODUCTION = `A cluster file is one YAML document. kubewright checks all
 - The file contains no secrets. Name the place of a secret with \`{ fromFile: PATH }\` or \`{ fromEnv: NAME }\`. kubewright reads it on your workstation.
 - Paths of files are absolute, start with \`~/\`, or are relative to the cluster file.
 
-[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only the required keys. [\`examples/three-control-planes.yaml\`](../examples/three-control-planes.yaml) shows every key. There are also a [home lab](../examples/home-lab.yaml), a [company cluster](../examples/company.yaml) and an [offline cluster](../examples/offline.yaml).`;
+[\`examples/minimal.yaml\`](../examples/minimal.yaml) has only the required keys. [\`examples/three-control-planes.yaml\`](../examples/three-control-planes.yaml) shows most keys. There are also a [home lab](../examples/home-lab.yaml), a [company cluster](../examples/company.yaml) and an [offline cluster](../examples/offline.yaml).`;
 
 /** `docs/cluster-file.md`: every key, the scope of flags and fields, and every problem that a file can have. */
 export function clusterFilePage(): string {

@@ -88,7 +88,7 @@ function resolveRollout({ rollout, pools, nodes }: ClusterFile['spec']): readonl
 
 function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument): ClusterWide {
   const name = clusterScoped(metadata.name);
-  const { network, controlPlane } = spec;
+  const { controlPlane } = spec;
   const logs = auditLogFolder(String([controlPlane.apiServer.extraArgs['audit-log-path']].flat().at(-1)));
   return {
     name,
@@ -100,16 +100,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     },
     ...resolveEndpoint(spec.endpoint),
     ...(logs !== undefined && { auditLogFolder: clusterScoped(logs) }),
-    network: {
-      plugin: network.plugin,
-      ...(network.policy !== undefined && { policy: network.policy }),
-      podCIDR: clusterScoped(network.podCIDR),
-      ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
-      serviceCIDR: clusterScoped(network.serviceCIDR),
-      ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
-      dnsDomain: clusterScoped(spec.dns.domain),
-      dnsAddress: clusterScoped(spec.dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
-    },
+    network: resolveNetwork(spec),
     ...resolveDns(spec.dns),
     certSANs: sharedSans(spec).map((san) => clusterScoped(san)),
     args: eachComponent((key) => {
@@ -130,6 +121,19 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...resolveWorkloadKeys(spec.rollout),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
   };
+}
+
+function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['network'] {
+  return {
+      plugin: network.plugin,
+      ...(network.policy !== undefined && { policy: network.policy }),
+      podCIDR: clusterScoped(network.podCIDR),
+      ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
+      serviceCIDR: clusterScoped(network.serviceCIDR),
+      ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
+      dnsDomain: clusterScoped(dns.domain),
+      dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
+    };
 }
 
 /** Each is absent for its default, so that a cluster without these keys keeps its digest. */

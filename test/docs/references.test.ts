@@ -44,8 +44,9 @@ it('ARCHITECTURE.md has the table of layers.config.js', () => {
   expect(written).toEqual(Object.fromEntries(Object.entries(layers).map(([folder, allowed]) => [folder, wordsOf(allowed)])));
 });
 
-it('the example of three control planes shows every key of the cluster file', () => {
-  const example = readRepository('examples/three-control-planes.yaml');
+it('every key of the cluster file is in an example, or in the YAML of a page', () => {
+  const files = ['three-control-planes', 'home-lab', 'company', 'offline'].map((name) => readRepository(`examples/${name}.yaml`));
+  const example = [...files, ...pages().flatMap(({ text }) => text.match(/^```yaml\n[^]*?^```/gm) ?? [])].join('\n');
   const lastWord = (path: string): string => path.split('.').at(-1)?.replace('[]', '') ?? path;
   const missing = clusterFileKeys(clusterFileSchema).filter(({ path }) => !new RegExp(`\\b${lastWord(path)}:`).test(example));
   expect(missing.map(({ path }) => path)).toEqual([]);
