@@ -125,15 +125,15 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
 
 function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['network'] {
   return {
-      plugin: network.plugin,
-      ...(network.policy !== undefined && { policy: network.policy }),
-      podCIDR: clusterScoped(network.podCIDR),
-      ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
-      serviceCIDR: clusterScoped(network.serviceCIDR),
-      ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
-      dnsDomain: clusterScoped(dns.domain),
-      dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
-    };
+    plugin: network.plugin,
+    ...(network.policy !== undefined && { policy: network.policy }),
+    podCIDR: clusterScoped(network.podCIDR),
+    ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
+    serviceCIDR: clusterScoped(network.serviceCIDR),
+    ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
+    dnsDomain: clusterScoped(dns.domain),
+    dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
+  };
 }
 
 /** Each is absent for its default, so that a cluster without these keys keeps its digest. */
