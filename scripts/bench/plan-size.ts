@@ -45,7 +45,10 @@ export async function measurePlanSizes(): Promise<object> {
 async function measure(small: SimWorld, cluster: Cluster): Promise<Figures> {
   const loaded = loadedOf(cluster);
   const answers: Answers = new Map();
-  const fleet = remembering(new SimOperator(growWorld(small, cluster, PATTERN)).fleet, answers);
+  const world = growWorld(small, cluster, PATTERN);
+  // The cluster does not list the addresses of the copies yet.
+  await applyOn(world, loaded);
+  const fleet = remembering(new SimOperator(world).fleet, answers);
   const { plan, refused } = await planFor(loaded, fleet);
   if (plan.steps.length + refused.length > 0) throw new Error(`${plan.steps.length} steps are planned, ${refused.length} refused: ${plan.steps[0]?.id ?? refused[0]?.why}`);
   return { ...(await medianOf(RUNS, () => planFor(loaded, fleet))), memoryMb: await memoryFor(cluster.nodes.length, answers) };

@@ -25,12 +25,14 @@ export function growWorld(small: SimWorld, larger: Cluster, pattern: string): Si
 
 function becomeLike(machine: SimMachine, from: SimMachine): void {
   const { identity, addresses } = machine.facts;
-  machine.facts = { ...from.facts, identity, addresses };
+  const own = (text: string): string => text.replaceAll(from.name, machine.name).replaceAll(from.address, machine.address);
+  const certificates = JSON.parse(own(JSON.stringify(from.facts.certificates))) as SimMachine['facts']['certificates'];
+  machine.facts = { ...from.facts, identity, addresses, certificates };
   machine.etcdMemberId = from.etcdMemberId;
   machine.versions = from.versions;
   for (const path of from.paths('/')) {
     const file = from.file(path);
-    const text = from.text(path).replaceAll(from.name, machine.name).replaceAll(from.address, machine.address);
+    const text = own(from.text(path));
     if (file.type === 'file' && text !== file.text) machine.write(path, text, file);
   }
   for (const unit of Object.keys(machine.facts.units)) if (machine.isRunning(unit)) machine.start(unit);
