@@ -58,7 +58,13 @@ export default {
       to: { path: '^src/facts/audit/' },
     },
     { name: 'no-cycles', comment: 'two files may not import each other, directly or through others', severity: 'error', from: {}, to: { circular: true } },
-    { name: 'no-tests-in-code', severity: 'error', from: { path: '^(src|scripts)/', pathNot: TESTS }, to: { path: [TESTS, '^test/'] } },
+    {
+      name: 'no-tests-in-code',
+      comment: 'benchmarks may use the samples of tests',
+      severity: 'error',
+      from: { path: '^(src|scripts)/', pathNot: [TESTS, '^scripts/bench/'] },
+      to: { path: [TESTS, '^test/'] },
+    },
     { name: 'no-scripts-in-src', severity: 'error', from: { path: '^src/' }, to: { path: '^scripts/' } },
     { name: 'resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {

@@ -57,7 +57,8 @@ export const impureBuiltins = [
 
 /** npm packages that only these folders may import. */
 export const packageOwners = {
-  zod: ['contract', 'spec'],
+  // An adoption reads whole documents that other tools wrote.
+  zod: ['contract', 'spec', 'facts/adoption', 'planners/adopt'],
   '@stricli/core': ['cli', 'main'],
   'age-encryption': ['app'],
   s3mini: ['app'],

@@ -13,7 +13,7 @@ export function listensEverywhere(port: number): FitsAll {
   return (value) => isWildcard(value) || ['0.0.0.0', '[::]', '127.0.0.1'].some((host) => value === `${host}:${port}`);
 }
 
-export const ETCD_METRICS_EVERYWHERE = 'http://0.0.0.0:2381';
+const ETCD_METRICS_EVERYWHERE = 'http://0.0.0.0:2381';
 
 /** It includes loopback, where the kubelet checks the member. etcd could not listen on loopback a second time, so no list is allowed. */
 export const isEtcdMetricsWildcard: FitsAll = (value) => value === ETCD_METRICS_EVERYWHERE || value === 'http://[::]:2381';
