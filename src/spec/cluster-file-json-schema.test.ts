@@ -62,6 +62,6 @@ describe('the JSON Schema of the cluster file', () => {
 
   it('offers an editor the values of a key', () => {
     const offered = Object.fromEntries(schemasIn(schema).flatMap(([place, { enum: values }]) => (values === undefined ? [] : [[place.split('/').at(-1), values]])));
-    expect(offered).toMatchObject({ role: ['control-plane', 'worker'], plugin: ['flannel', 'none'] });
+    expect(offered).toMatchObject({ role: ['control-plane', 'worker'], plugin: ['flannel', 'cilium', 'calico', 'addon', 'none'] });
   });
 });

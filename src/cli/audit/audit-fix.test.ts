@@ -25,6 +25,7 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
     json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts: {} }),
     refused,
     fleet: new Map(),
+    snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedRepair;
   const audit: Verbs['audit'] = async () => ({
     auditCluster: async ({ only }) => {

@@ -16,7 +16,7 @@ function recovering(): { readonly verbs: Partial<Verbs>; readonly log: unknown[]
   const recover: Verbs['recover'] = async () => ({
     planClusterRecovery: async (_loaded: LoadedCluster, { purpose, dead }: RecoveryContext) => {
       log.push(['plan', purpose.kind === 'run', ...dead]);
-      return { json, refused: [], survival } as unknown as PlannedRecovery;
+      return { json, refused: [], survival, snapshot: { cluster: { state: 'unknown' } } } as unknown as PlannedRecovery;
     },
   });
   const apply: Verbs['apply'] = async () => {

@@ -16,6 +16,7 @@ function worldWith(): { readonly verbs: Partial<Verbs>; readonly calls: readonly
     refused: [],
     unmanaged: ['shop/Pod/alone'],
     copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '' }],
+    snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedCaRotation;
   const rotateCa: Verbs['rotateCa'] = async () => ({
     planClusterCaRotation: async (_loaded, { onlyPrepares }) => {

@@ -17,6 +17,7 @@ async function run(...words: readonly string[]) {
     refused: [],
     unmanaged: ['shop/Pod/alone'],
     secrets: [{ name: 'ci/build', lastUsed: '2026-12-01' }, { name: 'ci/unused' }],
+    snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedSaKeyRotation;
   const rotateSaKey: Verbs['rotateSaKey'] = async () => ({ planClusterSaKeyRotation: async (_loaded, { until }) => (ends.push(until), planned) });
   const ended = await runOnBench(['certs', 'rotate-sa-key', ...words], { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateSaKey } });

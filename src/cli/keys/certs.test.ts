@@ -18,6 +18,7 @@ const planned = {
   json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} }),
   refused: [],
   copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '2026-06-11T12:00:00.000Z' }],
+  snapshot: { cluster: { state: 'unknown' } },
 } as unknown as PlannedRenewal;
 
 function worldWith(list = seen, renewal = planned): Partial<Verbs> & { readonly calls: readonly string[] } {

@@ -16,7 +16,7 @@ function rotating(refusal?: AppError): { readonly verbs: Partial<Verbs>; readonl
     planEncryptionKeyRotation: async (_loaded: LoadedCluster, { purpose }: SettleContext) => {
       log.push(['plan', purpose.kind === 'run']);
       if (refusal !== undefined) throw refusal;
-      return { json, refused: [] } as unknown as RunnablePlan;
+      return { json, refused: [], snapshot: { cluster: { state: 'unknown' } } } as unknown as RunnablePlan;
     },
   });
   const apply: Verbs['apply'] = async () => {

@@ -16,7 +16,7 @@ function resetting({ steps = twoSteps, refused = [] }: World = {}): { readonly v
   const world = plannedWorld({ steps });
   const loaded = { cluster: { wide: { name: 'demo' }, nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }] }, warnings: [] } as unknown as LoadedCluster;
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts: {} });
-  const planned = { json, refused, stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] } } as unknown as PlannedReset;
+  const planned = { json, refused, stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] }, snapshot: { cluster: { state: 'unknown' } } } as unknown as PlannedReset;
   const reset: Verbs['reset'] = async () => ({
     planClusterReset: async (_loaded, { allowed, purpose }: ResetContext) => {
       log.push(['plan', allowed, purpose.kind === 'run']);

@@ -69,7 +69,7 @@ describe('what differs is refused, by its field', () => {
     ['spec.endpoint', { controlPlaneEndpoint: undefined }],
     ['spec.network.podCIDR', { networking: { podSubnet: '10.200.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'cluster.local' } }],
     ['spec.network.serviceCIDR', { networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.97.0.0/16', dnsDomain: 'cluster.local' } }],
-    ['spec.network.dnsDomain', { networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'other.local' } }],
+    ['spec.dns.domain', { networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'other.local' } }],
   ])('%s', (field, configuration) => expect(changes(running(configuration))).toEqual([field]));
 
   it.each<readonly [field: string, entry: Partial<ClusterEntry>]>([
