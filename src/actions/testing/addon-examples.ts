@@ -15,6 +15,7 @@ export const EXAMPLE_ABOUT: AddonAbout = {
   pinned: [],
   hidden: [],
   deleteHooks: [],
+  outlasting: [],
 };
 export const EXAMPLE_BYTES: Slot<'bytes'> = { slot: slotId('addon/shop/objects'), type: 'bytes', secret: true, shown: 'the objects of shop' };
 

@@ -1,5 +1,7 @@
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { AddonAbout } from '../../facts/addons/addon-records.ts';
+import type { ApiObject } from '../../model/api-object.ts';
+import { identityOf, refOf } from '../../model/api-object.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import type { AddonSupply } from './addon-supply.ts';
 import { sortedNames, usedImages } from './images-of.ts';
@@ -27,9 +29,11 @@ export function prepare(standing: Standing, rendering: Rendering | undefined, { 
   return { ...standing, rendering, pin, about: { ...ofObjects, type, namespace, needs, isNetwork, isBootstrapOnly, pinned } };
 }
 
-type AboutObjects = Pick<AddonAbout, 'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks'>;
+type AboutObjects = Pick<AddonAbout, 'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'outlasting'>;
 
-const NO_OBJECTS: AboutObjects = { version: '', isBundled: false, images: [], hidden: [], deleteHooks: [] };
+const NO_OBJECTS: AboutObjects = { version: '', isBundled: false, images: [], hidden: [], deleteHooks: [], outlasting: [] };
+
+const isMarkedToStay = ({ metadata }: ApiObject): boolean => metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
 /** Fields stay hidden for good: an unfinished change may leave old secrets in fields that the new files no longer use. */
 function aboutObjects(rendering: Rendering, hiddenBefore: readonly string[], isBundled: boolean): AboutObjects {
@@ -40,6 +44,7 @@ function aboutObjects(rendering: Rendering, hiddenBefore: readonly string[], isB
     images: sortedNames(usedImages(rendering).map(({ name }) => name)),
     hidden: hidden.length > MOST_HIDDEN ? ['*'] : hidden,
     deleteHooks: hookWords(rendering, /-delete$/),
+    outlasting: rendering.archive === undefined ? [] : [...rendering.first, ...rendering.others.filter(isMarkedToStay)].map((object) => identityOf(refOf(object))),
   };
 }
 

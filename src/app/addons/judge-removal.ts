@@ -1,9 +1,9 @@
 import type { AddonRecord } from '../../facts/addons/addon-records.ts';
 import type { LiveAddons } from '../../facts/addons/live-addons.ts';
 import { isBuiltIn } from '../../model/api-kinds.ts';
-import { CRD } from '../../model/api-object.ts';
+import { CRD, identityOf } from '../../model/api-object.ts';
 import { count } from '../../util/count.ts';
-import { deletionConsents, leaversOf } from './deletions.ts';
+import { deletionConsents, leaversOf, someWords } from './deletions.ts';
 import type { Verdict } from './verdict.ts';
 import { leavingChanges, plainVerdict } from './verdict.ts';
 
@@ -35,6 +35,14 @@ export function judgeRemoval(name: string, record: AddonRecord, { live, isWanted
       { code: 'remove-addon', addon: name, why: `${WHY}, so apply deletes ${count(doomed.length, 'object')}${hooks === '' ? '' : `.${hooks}`}` },
       ...deletionConsents(name, doomed),
     ],
-    problems: about.isNetwork ? [`${name} is the network plugin, and a running cluster keeps its plugin. Put it back into the cluster file`] : [],
+    problems: about.isNetwork ? [`${name} is the network plugin, and a running cluster keeps its plugin. Put it back into the cluster file`] : deletedAnyway(name, record, live),
   };
+}
+
+/** Objects that somebody has marked to stay only in the cluster. */
+function deletedAnyway(name: string, { about, objects }: AddonRecord, live: LiveAddons): readonly string[] {
+  const marked = (about.type === 'chart' ? objects : []).flatMap(({ ref }) => (live.objects.get(identityOf(ref))?.isKept === true ? [ref] : []));
+  const lost = marked.filter((ref) => !about.outlasting.includes(identityOf(ref)));
+  const ways = 'Set helm.sh/resource-policy: keep through the chart and apply that first, or remove the annotation';
+  return lost.length === 0 ? [] : [`${name}: Helm would delete ${someWords(lost)}, because a removal ignores annotations that the chart did not set. ${ways}`];
 }

@@ -30,6 +30,8 @@ export interface AddonAbout {
   /** Fields that depend on secret values, or `*`. Plans also hide their old contents. */
   readonly hidden: readonly string[];
   readonly deleteHooks: readonly string[];
+  /** Objects of a chart that `helm uninstall` leaves, by `identityOf`. It reads only its own record for that, not the annotations in the cluster. */
+  readonly outlasting: readonly string[];
 }
 
 export interface AddonRecord {
@@ -93,6 +95,7 @@ function aboutOf(json: unknown): AddonAbout | undefined {
     pinned: texts('pinned'),
     hidden: texts('hidden'),
     deleteHooks: texts('deleteHooks'),
+    outlasting: texts('outlasting'),
   };
 }
 
