@@ -16,7 +16,8 @@ while
   [ $? = ${REBOOTED} ]
 do
   for d in ${cgroups}; do
-    find "$d" -mindepth 1 -type d ! -samefile ${quote(launcher)} -delete
+    # A cgroup stays busy for a moment after its last process has ended.
+    n=0; until find "$d" -mindepth 1 -type d ! -samefile ${quote(launcher)} -delete || [ $((n += 1)) -ge 100 ]; do sleep 0.2; done
     # On cgroup v2, a cgroup that hands controllers to its children takes no process.
     for c in $(cat "$d/cgroup.subtree_control" 2>/dev/null); do echo "-$c" > "$d/cgroup.subtree_control"; done
   done

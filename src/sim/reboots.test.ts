@@ -82,6 +82,14 @@ describe.each<readonly [string, Command]>([
     expect(rebootsIn(world)).toEqual(NODES);
   });
 
+  it('waits for a control plane that still shuts down, also if another one is named', async () => {
+    const world = offering();
+    await command(world, loaded, killedAt('cp-2/reboot', 'step.finished'));
+    world.dead = ['cp-2'];
+    await expect(rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded)).rejects.toMatchObject({ code: 'host-unreachable' });
+    expect(rebootsIn(world)).not.toContain('cp-3');
+  });
+
   it('stops at a node that does not return, with its name, until it is back', async () => {
     const world = offering();
     world.dead = ['cp-2'];

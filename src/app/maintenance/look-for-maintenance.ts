@@ -41,15 +41,17 @@ export interface RebootContext extends SettleContext {
 }
 
 /**
- * Like `lookForMaintenance`, after those of the chosen nodes are back that an earlier run has sent into a reboot. Throws `host-unreachable` if one does not come back, because no
+ * Like `lookForMaintenance`, after those of the chosen nodes and control planes are back that an earlier run has sent into a reboot. Throws `host-unreachable` if one does not come back, because no
  * further node may go down then. A plan that is only shown does not wait.
  */
 export async function lookAfterReboots(cluster: Cluster, chosen: readonly string[], context: RebootContext): Promise<Snapshot> {
   const snapshot = await lookForMaintenance(cluster, context);
   const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
-  const away = chosen.filter((name) => {
+  // The etcd member of a control plane that shuts down still answers for a while, so no gate would miss it.
+  const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  const away = [...new Set([...chosen, ...controlPlanes])].filter((name) => {
     const host = hostOfNode(snapshot, name);
-    return host.state === 'known' ? host.value.reboot?.isRebooting === true : DRAINED_ANNOTATION in (nodes[name]?.annotations ?? {});
+    return host.state === 'known' ? host.value.reboot?.isRebooting === true : chosen.includes(name) && DRAINED_ANNOTATION in (nodes[name]?.annotations ?? {});
   });
   if (away.length === 0 || context.purpose.kind === 'preview') return snapshot;
   context.onProgress(`waiting up to ${Math.round(scaled(context.deadlineMs) / 60_000)} min for ${nameRanges(away)}, which an earlier run has drained or rebooted`);
