@@ -62,7 +62,7 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   const name = `diagnose-${cluster.wide.name}-${time.replaceAll(/:|\.\d+/g, '')}`;
   const path = request.out ?? `${name}.tar.gz`;
   await checkRequest(request, path);
-  const scrubber = new Scrubber(readableSecrets(secretSources(cluster)));
+  const scrubber = new Scrubber([...readableSecrets(secretSources(cluster)), ...webhookSecrets(cluster)]);
   const missing: Missing[] = [];
   const attempt: Attempt = (about, work) =>
     work().catch((error: unknown) => {
@@ -120,4 +120,10 @@ async function archiveOf(folder: string, files: readonly TextFile[]): Promise<Bu
     .filter(([, text]) => text !== '')
     .map(([path, text]) => ({ kind: 'file', path: `${folder}/${path}`, mode: PRIVATE, content: bytesContent(Buffer.from(withVisibleCharacters(text))) }) as const);
   return promisify(gzip)(await buffer(tarContent(entries).read()));
+}
+
+/** API servers log the URL of a webhook that fails, and it may be the only secret of that webhook. */
+function webhookSecrets({ fileSources }: DiagnoseRequest['loaded']['cluster']): readonly string[] {
+  const texts = typeof fileSources === 'object' ? [...fileSources.secrets.values()] : [];
+  return texts.flatMap((text) => [...text.matchAll(/\b(?:server|token|password)"?:\s*["']?([^\s"',}]{8,})/g)].flatMap(([, value]) => value ?? []));
 }
