@@ -96,7 +96,8 @@ describe('a running cluster', () => {
     const steps = await settle(world, { plugin: 'none', kubeProxyMode: 'none' });
     expect(steps.filter((id) => id.startsWith('w-1/'))).toEqual(['w-1/kube-proxy-rules', 'w-1/kube-proxy-done']);
     expect(world.cluster?.workloads).not.toHaveProperty([DAEMON_SET]);
-    expect(await settle(world, { plugin: 'none' })).toContain('cluster/kube-proxy');
+    expect(await settle(world, { plugin: 'none' })).not.toContain('cluster/kube-proxy');
+    expect(await settle(world, { plugin: 'none', kubeProxyMode: 'iptables' })).toContain('cluster/kube-proxy');
     expect(world.cluster?.workloads).toHaveProperty([DAEMON_SET]);
   });
 });

@@ -8,7 +8,6 @@ import { clusterConfiguration, kubeProxyConfiguration, sharedPhaseConfiguration 
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
-import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 
 /** The configuration with which kubeadm prints the objects of CoreDNS. */
 export function coreDnsConfig({ wide, defaults, board }: Planning): Content {
@@ -27,7 +26,7 @@ export function coreDnsGoals(planning: Planning): readonly Planned<Action>[] {
 /** Drafts kube-proxy if somebody has deleted it, or if the file had the mode `none` before. */
 export function planKubeProxy({ wide, defaults, parts, board }: Planning, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
   if (wide.kubeProxyMode === 'none') return undefined;
-  if (parts.kubeProxy.owner === 'user' && board.read(undefined, configuredModeKey) !== 'none') return undefined;
+  if (parts.kubeProxy.owner === 'user') return undefined;
   const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
   return board.add({
     id: 'cluster/kube-proxy',

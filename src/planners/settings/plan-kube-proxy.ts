@@ -61,8 +61,10 @@ export function kubeProxyChange(planning: Planning): { readonly document: Shared
 }
 
 /** Whether the mode changes, or an earlier run has not finished that. The pods must then not restart without a drain. */
-export function isSwitching({ board, wide }: Planning): boolean {
+export function isSwitching({ board, wide, parts }: Planning): boolean {
   const found = board.read(undefined, configuredModeKey);
+  // The user has replaced kube-proxy, and the file does not ask for one.
+  if (found === 'none' && wide.kubeProxyMode === undefined && parts.kubeProxy.owner === 'user') return false;
   return (found !== undefined && found !== kubeProxyModeOf(wide)) || (board.read(undefined, switchDueKey) ?? []).length > 0;
 }
 
