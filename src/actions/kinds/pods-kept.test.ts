@@ -39,3 +39,7 @@ it('fails and names a pod that the kubelet ends only after it is Ready', () => {
 it('accepts an allowed loss, and pods that fail by themselves', () => {
   expect(restart(LOST.replace('shop/job Running', 'shop/job Failed'), ['shop/db'])).toMatchObject({ exitCode: 0, output: [] });
 });
+
+it('does not blame the kubelet for a pod that has reached its own deadline', () => {
+  expect(restart(BEFORE.replace('shop/job Running -', 'shop/job Failed DeadlineExceeded'))).toMatchObject({ exitCode: 0, output: [] });
+});
