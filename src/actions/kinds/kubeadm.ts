@@ -21,6 +21,7 @@ import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { Content } from '../../plan/plan.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
@@ -36,6 +37,8 @@ export interface KubeadmInitAction {
   readonly node: string;
   /** etcd has the data of a backup. kubeadm must not replace its CoreDNS. */
   readonly keepsDns?: true;
+  /** The image that this CoreDNS gets. A backup from the middle of an upgrade has an older one, which new machines lack. */
+  readonly dnsImage?: string;
   readonly config: Content;
   /** The configuration disables kube-proxy. */
   readonly lacksKubeProxy?: true;
@@ -77,7 +80,21 @@ const COMMANDS = {
   join: RUN('join CONFIG'),
 } as const;
 
-function kubeadmScript(verb: keyof typeof COMMANDS, config: Content, meanwhile: readonly string[] = []): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
+/** Shell that starts before kubeadm, and shell that follows it. */
+interface Around {
+  readonly meanwhile?: readonly string[];
+  readonly after?: readonly string[];
+}
+
+/** The next step creates a CoreDNS that the backup lacks. */
+const setDnsImage = (image: string): string =>
+  `[ -z "$(${kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '--ignore-not-found', '-o', 'name')})" ] || ${kubectl('-n', 'kube-system', 'set', 'image', 'deployment/coredns', `coredns=${image}`)}`;
+
+function kubeadmScript(
+  verb: keyof typeof COMMANDS,
+  config: Content,
+  { meanwhile = [], after = [] }: Around,
+): { readonly shell: string; readonly inputs: ReturnType<typeof inputsOf> } {
   const mark = verb === 'join' ? JOIN_MARK : INIT_MARK;
   return {
     shell: [
@@ -86,6 +103,7 @@ function kubeadmScript(verb: keyof typeof COMMANDS, config: Content, meanwhile: 
       `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`,
       ...meanwhile,
       COMMANDS[verb],
+      ...after,
       // From now on, the ledger identifies the cluster by its CA.
       'kw_claim',
       `rm -f ${mark}\nsync ${mark.slice(0, mark.lastIndexOf('/'))}`,
@@ -159,7 +177,8 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   }),
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
-  script: ({ config, keepsDns }) => kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config),
+  script: ({ config, keepsDns, dnsImage }) =>
+    kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, { after: dnsImage === undefined ? [] : [setDnsImage(dnsImage)] }),
   predict: (action, view) => {
     const { host } = withHost(view, (facts) => joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'));
     return { host, cluster: known(initialCluster(action)) };
@@ -172,7 +191,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
-  script: (action) => kubeadmScript('join', action.config, nextToJoin(action)),
+  script: (action) => kubeadmScript('join', action.config, { meanwhile: nextToJoin(action) }),
   startsPods: true,
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),

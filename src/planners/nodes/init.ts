@@ -62,6 +62,7 @@ export function planInit(planning: Planning, context: NodeContext, hosts: readon
         config: initContent(planning, context, traits, hosts),
         ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
         ...(planning.restoration !== undefined && { keepsDns: true }),
+        ...(planning.restoration !== undefined && planning.wide.dns?.provider !== 'none' && { dnsImage: planning.release.images.coredns }),
       }),
       goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
       ...modeActions(node.role, planning.defaults),
