@@ -32,10 +32,11 @@ export function keysAt(schema: AnySchema, path: DocumentPath): readonly string[]
   return inner instanceof z.ZodObject ? Object.keys(shapeOf(inner)) : [];
 }
 
-/** The key of a map that has only this one key, if any keys are allowed below it. Keys that were written next to it belong below it. */
+/** The only key of a map, or its key `config`, if any keys are allowed below it. Keys that were written next to it belong below it. */
 export function freeMapAt(schema: AnySchema, path: DocumentPath): string | undefined {
-  const [key, ...others] = keysAt(schema, path);
-  if (key === undefined || others.length > 0) return undefined;
+  const keys = keysAt(schema, path);
+  const key = keys.length === 1 ? keys[0] : keys.find((each) => each === 'config');
+  if (key === undefined) return undefined;
   const child = schemaAt(schema, [...path, key]);
   return child !== undefined && unwrap(child) instanceof z.ZodRecord ? key : undefined;
 }
