@@ -50,7 +50,11 @@ export class LocalPrograms {
   }
 
   kubectl(...words: readonly string[]): string {
-    return execFileSync(this.#programs['kubectl'] ?? '', ['--kubeconfig', this.root.at(ADMIN_CONF), ...words], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+    return execFileSync(this.#programs['kubectl'] ?? '', ['--kubeconfig', this.root.at(ADMIN_CONF), ...words], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+      maxBuffer: Infinity,
+    });
   }
 
   /** Starts a program. With `pipe`, the test must read its messages, because the program stops when the pipe is full. */
