@@ -28,6 +28,7 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import type { Kind, Progress } from '../kind.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { repeatJoin } from './repeat-join-shell.ts';
 import { unpackMeanwhile } from './unpack-images-shell.ts';
 import { WAKE_KUBELET } from './wake-kubelet-shell.ts';
 
@@ -77,7 +78,7 @@ const COMMANDS = {
   init: RUN('init CONFIG --skip-token-print'),
   // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go). The second command corrects that.
   'init without DNS': `${RUN('init CONFIG --skip-token-print --skip-phases=show-join-command,addon/coredns')}\n${RUN('init phase upload-config kubeadm CONFIG')}`,
-  join: RUN('join CONFIG'),
+  join: repeatJoin(RUN('join CONFIG')),
 } as const;
 
 /** Shell that starts before kubeadm, and shell that follows it. */

@@ -1,0 +1,35 @@
+import { limit } from '../../shell/time-limit.ts';
+
+const ATTEMPTS = 3;
+/** Where kubeadm repeats a request itself, it does so for a minute or longer. */
+const OWN_RETRIES_SECONDS = 60;
+
+/** The start of an error of kubeadm, and the phases that have ended by then. The failed phase can run again. */
+const CONTINUED: readonly (readonly [error: string, ended: readonly string[]])[] = [
+  ['preflight: unable to fetch', []],
+  ['check-etcd', ['preflight', 'control-plane-prepare']],
+  ['kubelet-start', ['preflight', 'control-plane-prepare', 'check-etcd']],
+  ['etcd-join', ['preflight', 'control-plane-prepare', 'check-etcd', 'kubelet-start']],
+];
+
+/**
+ * Shell that runs `kubeadm join`, and continues it at the failed phase if it gave up at once. kubeadm sends some requests only once, and an API server or a member of etcd that
+ * has just joined may fail one. In 1.36.3, one slow list of the members ends the join after the learner was added (`listMembers` in util/etcd/etcd.go).
+ */
+export function repeatJoin(join: string): string {
+  return `attempt=1; skipped=
+while :; do
+  began=$(date +%s)
+  { status=0; ${join} $skipped || status=$?; echo "$status" > "$KW_IN/join.status"; } 2>&1 | tee "$KW_IN/join.log"
+  read -r status < "$KW_IN/join.status"
+  [ "$status" != 0 ] || break
+  [ "$attempt" -lt ${ATTEMPTS} ] && [ $(($(date +%s) - began)) -lt ${limit(OWN_RETRIES_SECONDS)} ] || exit "$status"
+  case $(cat "$KW_IN/join.log") in
+${CONTINUED.map(([error, ended]) => `    *'error execution phase ${error}'*) skipped=${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`).join('\n')}
+    *) exit "$status" ;;
+  esac
+  attempt=$((attempt + 1))
+  echo "kubewright continues the join at that phase: attempt $attempt of ${ATTEMPTS}"
+  sleep 1
+done`;
+}
