@@ -6,7 +6,7 @@ import type { Check } from './check.ts';
 export const SAVED_LAB_NAME = 'kwsaved';
 
 /** These use the cluster of the end-to-end tests. The others have their own labs, and need not wait for its deployment. */
-const ON_THE_SHARED_CLUSTER: ReadonlySet<string> = new Set(['01-cut', '04-audit']);
+const ON_THE_SHARED_CLUSTER: ReadonlySet<string> = new Set(['01-cut', '02-killed-join', '03-renewal', '03-slow-node', '04-audit']);
 
 /** One check for each file of `test/soak`, so that an interruption loses only the file that runs. */
 export function soakFiles(): readonly Check[] {

@@ -63,8 +63,8 @@ const artifacts: Tier = { name: 'artifacts', atOnce: 1, checks: [{ name: 'artifa
 const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2e', vitestProject: 'e2e' }] };
 /**
  * Tests that take too long for `make test`, or need long runs to show problems:
- * - power cuts of each control plane, and the other moments of a kill
- * - all corruptions of a running cluster (e2e has six), and kubeadm's own leaks
+ * - power cuts of each control plane, kills, slow nodes and renewals
+ * - all corruptions of a running cluster (e2e has one), and kubeadm's own leaks
  * - five control planes, and the story of the shared address (docs/story.md)
  * - each kind of action, compared with its own prediction
  * - machines without a network, the other releases of the catalogue, and measurements

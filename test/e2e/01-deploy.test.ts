@@ -14,7 +14,7 @@ import { etcdMembers } from '../lab-support/etcd.ts';
 import { nodesOf, podsOf } from '../lab-support/cluster-objects.ts';
 import { BY_SUDO } from '../lab-support/shared-settings.ts';
 import { SUDO_USER } from '../lab-support/sudo-users.ts';
-import { deployedCluster, isControlPlane, operatorOf, sharedCluster, sharedFile } from '../lab-support/shared-cluster.ts';
+import { deployedCluster, isControlPlane, operatorOf, sharedCluster, sharedFile, whyNotDeployed } from '../lab-support/shared-cluster.ts';
 
 /** The kubelet checks a static pod 10 s after its start, and then again. */
 const READY_DEADLINE_MS = 30_000;
@@ -28,8 +28,8 @@ describe('apply on bare machines', () => {
 
   it('ends with 0', () => {
     const cluster = deployedCluster();
-    const last = sharedFile(cluster, 'events').trimEnd().split('\n').at(-1) ?? '';
-    expect({ exitCode: cluster.applyExitCode, last }, sharedFile(cluster, 'errors')).toMatchObject({ exitCode: 0, last: expect.stringContaining('"result":"succeeded"') });
+    expect(cluster.applyExitCode, whyNotDeployed(cluster)).toBe(0);
+    expect(sharedFile(cluster, 'events').trimEnd().split('\n').at(-1)).toContain('"result":"succeeded"');
   });
 
   it('makes every machine a Ready node under its own name and address', async () => {

@@ -66,16 +66,7 @@ describe('the audit of a cluster of which one machine refuses SSH', () => {
   });
 });
 
-/** Six corruptions, at least one of each sort. `make soak` tests all of them. */
+/** `make soak` tests all corruptions. */
 describe('one broken thing is found by name on machines, and nothing else is reported', () => {
-  corruptionTests(
-    [
-      'advertise-address in kubeadm-config',
-      'cluster-info of one control plane',
-      'a worker that hangs on one control plane',
-      'an upstream of nobody',
-      'one machine-id',
-      'a key of another certificate',
-    ].map(corruptionNamed),
-  );
+  corruptionTests([corruptionNamed('advertise-address in kubeadm-config')]);
 });

@@ -20,7 +20,6 @@ import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
 import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../lab-support/samples.ts';
 import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
-import { writeSharedClusterFile } from '../lab-support/shared-settings.ts';
 import { SHARED_LAB, raiseLab, readClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
@@ -32,26 +31,51 @@ const QUOTA_BYTES = 6_442_450_944;
 describe('a running cluster', () => {
   let file: string;
   let first: Machine;
-  let others: readonly Machine[];
+  let machines: readonly Machine[];
+  let members: readonly Machine[];
   let observer: Machine;
   let operator: OperatorKubectl;
 
   beforeAll(async () => {
     const cluster = sharedCluster();
     file = cluster.clusterFile;
-    const machines = await raiseLab({ ...SHARED_LAB, controlPlanes: SHARED_LAB.controlPlanes + 1 });
-    await writeSharedClusterFile(file, machines);
-    // The test of a kill has added the fourth control plane, unless this file runs without it.
-    await mustKubewright(['apply', '-f', file, '--yes', '--no-verify']);
-    first = await machineOfInit(machines.filter(isControlPlane));
-    others = machines.filter(({ name }) => name !== first.name);
-    observer = others.find(isControlPlane)!;
+    machines = await raiseLab({ ...SHARED_LAB, controlPlanes: SHARED_LAB.controlPlanes + 1 });
+    members = cluster.machines.filter(isControlPlane);
+    first = await machineOfInit(members);
+    observer = members.find(({ name }) => name !== first.name)!;
     operator = { ...(await operatorOf(cluster)), server: `https://${observer.address}:6443` };
   });
 
   afterAll(async () => endSharedCluster());
 
+  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
+    const joining = machines.find((machine) => isControlPlane(machine) && !members.some(({ name }) => name === machine.name))!;
+    const document = parseDocument(readFileSync(file, 'utf8'));
+    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
+    document.addIn(
+      ['spec', 'nodes'],
+      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === joining.name),
+    );
+    writeFileSync(file, String(document));
+    const controlPlanes = [members[0]!, ...members.slice(1), joining] as const;
+    const writer = writerFor(operator.kubeconfig, controlPlanes);
+    const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
+
+    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
+
+    expect(complaintsOf('apply', result)).toEqual([]);
+    const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
+    console.log(`${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ${looks.length} looks at the members`);
+    expect(looks.filter(({ isGood }) => !isGood)).toEqual([]);
+    expect(longestGapMs).toBeLessThan(5000);
+    const steps = [...members.map(({ name }) => `${name}/etcd`), `${joining.name}/join`];
+    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
+    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
+    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
+  });
+
   it('loses the control plane that ran init, while kubectl, the API by its service, names and metrics go on', async () => {
+    const others = machines.filter(({ name }) => name !== first.name);
     const remaining = { machines: others, operator, pods: await startProbePods(operator) };
     await allGood(everythingOf(remaining), WELL_WITHIN_MS);
 
@@ -67,32 +91,6 @@ describe('a running cluster', () => {
     expect(await apiEndpoints(operator)).toEqual(left.map(({ address }) => address).toSorted());
     const { report } = await auditedFrom(observer);
     expect(report.findings.filter(({ code }) => /^shared-|-of-one-node$|^kubernetes-endpoints/.test(code))).toEqual([]);
-  });
-
-  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
-    const document = parseDocument(readFileSync(file, 'utf8'));
-    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
-    document.addIn(
-      ['spec', 'nodes'],
-      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === first.name),
-    );
-    writeFileSync(file, String(document));
-    const members = others.filter(isControlPlane);
-    const controlPlanes = [members[0]!, ...members.slice(1), first] as const;
-    const writer = writerFor(operator.kubeconfig, controlPlanes);
-    const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
-
-    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
-
-    expect(complaintsOf('apply', result)).toEqual([]);
-    const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
-    console.log(`${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ${looks.length} looks at the members`);
-    expect(looks.filter(({ isGood }) => !isGood)).toEqual([]);
-    expect(longestGapMs).toBeLessThan(5000);
-    const steps = [...members.map(({ name }) => `${name}/etcd`), `${first.name}/join`];
-    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
-    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
-    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
   });
 
   it('gets back the contents of a backup, and nothing from after it', async () => {

@@ -47,10 +47,16 @@ export function deployedCluster(): SharedCluster {
   return cluster;
 }
 
+/** The failed steps with their errors, or the last messages if no step failed. A log of CI keeps only the first lines of a failure. */
+export function whyNotDeployed(cluster: SharedCluster): string {
+  const failed = sharedFile(cluster, 'events').match(/^.*"type":"step\.failed".*$/gm);
+  return (failed ?? sharedFile(cluster, 'errors').trimEnd().split('\n').slice(-LINES_TOLD)).join('\n');
+}
+
 /** The cluster, for tests that need a successful deployment. */
 export function sharedCluster(): SharedCluster {
   const cluster = deployedCluster();
-  if (cluster.applyExitCode !== 0) throw new Error(`the shared cluster was not deployed:\n${sharedFile(cluster, 'errors').trimEnd().split('\n').slice(-LINES_TOLD).join('\n')}`);
+  if (cluster.applyExitCode !== 0) throw new Error(`the shared cluster was not deployed:\n${whyNotDeployed(cluster)}`);
   return cluster;
 }
 

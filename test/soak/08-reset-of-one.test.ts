@@ -16,7 +16,7 @@ import type { Machine } from '../lab-support/test-lab.ts';
 
 const ALLOW = ['--allow', `reset=${RESET_LAB.name}`];
 
-/** Creates and resets a cluster of one machine. `make soak` tests four machines, an interrupted reset, and another cluster on the same machines. */
+/** Creates and resets a cluster of one machine. `08-reset` tests four machines, an interrupted reset, and another cluster on the same machines. */
 describe('a machine from which its cluster is taken', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
   let machine: Machine;

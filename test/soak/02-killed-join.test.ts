@@ -10,7 +10,7 @@ import { writeSharedClusterFile } from '../lab-support/shared-settings.ts';
 import { SHARED_LAB, raiseLab } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
-/** kubewright is killed while a control plane joins, which adds a node to the shared cluster. `make soak` tests other moments. */
+/** kubewright is killed while a control plane joins, which adds a node to the shared cluster. `02-kill` tests other moments. */
 describe('the tool is killed while kubeadm join runs', () => {
   let clusterFile: string;
   let joining: Machine;
