@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Word } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -65,7 +65,7 @@ export const rolledOutKind: Kind<RolledOutAction> = {
   script: ({ workload, deadlineSeconds }) => {
     const [namespace] = resourceOf(workload);
     return {
-      shell: `${rolloutCommand(workload, timeFlag('--timeout', deadlineSeconds))} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
+      shell: `${awaitRollout(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
       inputs: [],
     };
   },
@@ -73,6 +73,21 @@ export const rolledOutKind: Kind<RolledOutAction> = {
   predict: ({ workload }, view) =>
     withCluster(view, ({ workloads }) => (workloads[workload] === undefined ? {} : { workloads: { ...workloads, [workload]: { ...workloads[workload], isRolledOut: true } } })),
 };
+
+/**
+ * kubectl fails at once for a Deployment that has made no progress for ten minutes. A replica that had to wait that long for its node still starts, so only the limit of the
+ * action ends the wait.
+ */
+function awaitRollout(workload: string, seconds: number): string {
+  return `rolled_out() {
+  left=${limit(seconds)}; end=$(($(date +%s) + left))
+  until { why=$(${rolloutCommand(workload, { shell: '"--timeout=${left}s"' })} 2>&1 >&3); } 3>&1; do
+    case $why in *'exceeded its progress deadline'*) sleep 1; left=$((end - $(date +%s))) ;; *) left=0 ;; esac
+    [ "$left" -gt 0 ] || { printf '%s\\n' "$why"; return 1; }
+  done
+}
+rolled_out`;
+}
 
 function rolloutCommand(workload: string, timeout: Word): string {
   const [namespace, resource] = resourceOf(workload);
