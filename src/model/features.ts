@@ -16,6 +16,7 @@ const SINCE = {
   'kube-proxy-cpu-request': 4,
   'quick-flannel-start': 4,
   'quick-api-server-shutdown': 5,
+  'patient-metrics-probes': 5,
 } as const;
 
 export type Feature = keyof typeof SINCE;

@@ -97,9 +97,17 @@ const ARGS = ['--cert-dir=/tmp', '--secure-port=10250', '--kubelet-preferred-add
 /** Nobody can verify serving certificates that kubelets sign themselves. Those of the cluster's CA metrics-server verifies with the CA of its service account. */
 const argsOf = (defaults: Features) => (defaults.has('signed-kubelet-certificates') ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const));
 
+const probe = <const P extends '/livez' | '/readyz'>(path: P) =>
+  ({ httpGet: { path, port: 'https', scheme: 'HTTPS' }, periodSeconds: 5, failureThreshold: 3, initialDelaySeconds: 0 }) as const;
+
+/** metrics-server makes RSA keys before it listens. Without a startup probe, the kubelet ends it after 15 s, so it never starts on a slow node. */
+function probesOf(defaults: Features) {
+  if (!defaults.has('patient-metrics-probes')) return { livenessProbe: probe('/livez'), readinessProbe: probe('/readyz') } as const;
+  const livenessProbe = { ...probe('/livez'), timeoutSeconds: 5 } as const;
+  return { startupProbe: { ...livenessProbe, failureThreshold: 60 }, livenessProbe, readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5 } } as const;
+}
+
 function deployment(image: Release['images']['metrics-server'], { isSingleNode, defaults }: MeteredCluster): SharedDocument {
-  const probe = <const P extends '/livez' | '/readyz', const D extends number>(path: P, delay: D) =>
-    ({ httpGet: { path, port: 'https', scheme: 'HTTPS' }, periodSeconds: 5, failureThreshold: 3, initialDelaySeconds: delay }) as const;
   return sharedDocument({
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -123,8 +131,7 @@ function deployment(image: Release['images']['metrics-server'], { isSingleNode, 
               imagePullPolicy: 'IfNotPresent',
               args: argsOf(defaults),
               ports: [{ name: 'https', containerPort: 10250, protocol: 'TCP' }],
-              livenessProbe: probe('/livez', 0),
-              readinessProbe: probe('/readyz', 0),
+              ...probesOf(defaults),
               resources: { requests: { cpu: '100m', memory: '200Mi' } },
               securityContext: {
                 allowPrivilegeEscalation: false,
