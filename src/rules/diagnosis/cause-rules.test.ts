@@ -183,6 +183,13 @@ it('names the flannel pod of a node without its network plugin', () => {
   expect(findCause([{ node: 'n', output: [], facts }])?.remedy).toContain('-n kube-flannel delete pod --field-selector spec.nodeName=n.');
 });
 
+it('does not take a pod whose probe fails for an API server', () => {
+  const output = [
+    '2s  Warning  Unhealthy  pod/metrics-server-1  Liveness probe failed: Get "https://10.244.1.2:10250/livez": dial tcp 10.244.1.2:10250: connect: connection refused',
+  ];
+  expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer({})) }])).toBeUndefined();
+});
+
 it('has a case for every cause', () => {
   expect(new Set(CASES.map(([code]) => code))).toEqual(new Set(causeRules.map(({ code }) => code)));
 });

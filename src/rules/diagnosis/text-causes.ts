@@ -119,7 +119,8 @@ export const surroundingCauses = [
     meaning: 'the node does not reach an API server',
     remedy: `make sure that the control planes run and that no firewall blocks the node, ${AGAIN}`,
     in: ['output'],
-    pattern: /(?:Get|Post|Put|Patch) "https:\/\/([^/"]+)\/[^"]*":.*?(connection refused|no route to host|i\/o timeout|network is unreachable|no such host)/,
+    // The kubelet reports a failed probe of a pod in the same words.
+    pattern: /(?<!probe failed: )(?:Get|Post|Put|Patch) "https:\/\/([^/"]+)\/[^"]*":.*?(connection refused|no route to host|i\/o timeout|network is unreachable|no such host)/,
     say: (node, server, why) => `${node} does not reach the API server at ${server}: ${why}`,
   }),
 ];
