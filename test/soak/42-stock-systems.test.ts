@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { RELOAD_FIREWALLD } from '../../src/shell/firewall-shell.ts';
+import { pollUntil } from '../../src/util/poll.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
-import { read } from '../lab-support/on-machine.ts';
+import { ask, read } from '../lab-support/on-machine.ts';
 import type { StockCluster, StockLab } from '../lab-support/stock-systems.ts';
 import { reaches, testStockSystems } from '../lab-support/stock-systems.ts';
 
@@ -14,6 +15,8 @@ const LAB: StockLab = {
 
 const RULES = `if command -v ufw > /dev/null; then ufw status; else cat /etc/firewalld/policies/kubewright-*.xml; firewall-cmd --list-all-policies; fi`;
 
+const CLUSTER_RULES = 'iptables -t nat -S KUBE-SERVICES && iptables -t nat -S FLANNEL-POSTRTG';
+
 function more({ clusterFile, machine }: StockCluster): void {
   it.each([
     ['cp-1', 'cp-2'],
@@ -25,6 +28,9 @@ function more({ clusterFile, machine }: StockCluster): void {
 
   it('keeps the rules when the firewalls load them again, and adds one that was deleted', async () => {
     await Promise.all([read(machine('cp-1'), 'firewall-cmd --reload'), read(machine('cp-2'), 'ufw reload')]);
+    // firewalld 1.3.3 empties all tables of iptables. kube-proxy and flannel look for their rules every 30 s.
+    const areBack = async (): Promise<true | undefined> => (await ask(machine('cp-1'), CLUSTER_RULES)).exitCode === 0 || undefined;
+    await pollUntil(areBack, { what: 'the rules of kube-proxy and flannel', deadlineMs: 90_000, everyMs: 1000 });
     expect((await kubewright(['plan', '-f', clusterFile, '--exit-code'])).exitCode).toBe(0);
     await read(machine('cp-2'), `ufw delete allow proto tcp from ${machine('w-1').address} to any port 10250`);
     expect(await reaches(machine('w-1'), machine('cp-2'), 10_250)).toBe(false);

@@ -14,6 +14,8 @@ const env = { KUBEWRIGHT_TIMEOUT_FACTOR: '5' };
 const SWAP = 'swapon --noheadings --show=NAME';
 const MODULES = 'cd /sys/module && ls -d br_netfilter overlay 2> /dev/null || :';
 const READY_MS = 10 * 60_000;
+const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system';
+const WORKLOADS_READY = `for each in $(${KUBECTL} get deployments,daemonsets --output name); do ${KUBECTL} rollout status "$each" --timeout=${READY_MS}ms || exit 1; done`;
 
 async function onWorker(script: string): Promise<string> {
   const { exitCode, stdout, stderr } = await labSsh(WORKER, script);
@@ -53,8 +55,12 @@ describe('a worker with its own kernel', () => {
   it('comes back from a reboot without swap, and passes verify', async () => {
     await reboot(WORKER);
     // The Node object may still show the state from before the reboot, so the machine itself must show that its pods run again.
-    const podsRun = 'test -e /run/flannel/subnet.env && curl -fsS http://127.0.0.1:10256/healthz && systemctl is-system-running';
+    const podsRun = 'test -e /run/flannel/subnet.env && curl -fsS http://127.0.0.1:10256/healthz';
     await pollUntil(async () => (await labSsh(WORKER, podsRun)).exitCode === 0 || undefined, { what: 'the pods of the worker', deadlineMs: READY_MS, everyMs: 10_000 });
+    // verify judges one moment, and the other pods start later than these two.
+    const ready = await labSsh({ lab: LAB.name, name: 'cp-1' }, `(${WORKLOADS_READY}) || { ${KUBECTL} get pods --output wide; exit 1; }`);
+    expect(ready.exitCode, `${ready.stdout}\n${ready.stderr}`).toBe(0);
+    expect.soft(await onWorker('systemctl is-system-running --wait || systemctl --failed')).toBe('running');
     expect(await onWorker(`${SWAP} && ${MODULES}`)).toBe('br_netfilter\noverlay');
     await succeeds('verify');
   });
