@@ -24,8 +24,8 @@ const IMAGE = release(defaultVersion).images.pause;
 const OBJECTS = `for kind in $(${KUBECTL} api-resources --verbs=list -o name | grep -vE '^(nodes|pods|events|leases|csinodes|endpoints|endpointslices|ipaddresses|certificatesigningrequests|controllerrevisions|replicasets|componentstatuses)($|\\.)' | grep -v metrics.k8s.io); do
   ${KUBECTL} get "$kind" -A -o 'jsonpath={range .items[*]}{.kind}/{.metadata.namespace}/{.metadata.name}{"\\n"}{end}' 2> /dev/null
 done | sort`;
-/** Tokens of runs, and records of single nodes. */
-const PASSING = /\/(bootstrap-token-|kubewright-node-)/;
+/** Tokens of runs, records of single nodes, and the namespace of `verify`, which stays for some seconds after a run. */
+const PASSING = /\/(bootstrap-token-|kubewright-node-|kubewright-verify)/;
 
 const CREATE = [
   'create namespace shop',
