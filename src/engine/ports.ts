@@ -48,8 +48,8 @@ export interface Explainer {
 export interface Ports<A, G> {
   /** Picks a healthy host of the pool, if possible one that is not `busy`. If the host is busy, the engine asks again when it is free. */
   readonly pick: (pool: string, signal: AbortSignal, busy: ReadonlySet<HostId>, onWaiting: (why: string, mostMs: number) => void) => Promise<HostId>;
-  /** Whether a host belongs to a pool. A waiting step chooses again when one of these hosts becomes free. */
-  readonly isInPool?: (pool: string, hostId: HostId) => boolean;
+  /** The hosts of a pool. While all of them are busy, the engine does not call `pick`. A waiting step chooses again when one of them becomes free. */
+  readonly hostsOf?: (pool: string) => readonly HostId[];
   /** Ends when all actions have ended. Throws an `AppError` if one fails. If the signal aborts, it stops following, and the script continues on the host. */
   readonly run: (hostId: HostId, step: Step<A, G>, context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal }) => AsyncIterable<ActionEvent>;
   /** Checks a gate once on fresh facts, with a timeout of its own. The engine repeats this until the gate's deadline. */

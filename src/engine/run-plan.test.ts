@@ -104,6 +104,13 @@ describe('order and hosts', () => {
     expect(outcome.world.seen.find(({ step }) => step === 'a')?.hostId).toBe('n-2');
   });
 
+  it.each(['before', 'after'])('chooses no host while all of the pool are busy, if their step comes %s it in the plan', async (place) => {
+    const steps = [fakeStep('own'), fakeStep('a', { on: { anyOf: 'pool' } })];
+    const outcome = await tryRun({ pools: { pool: ['n-1'] }, steps: place === 'before' ? steps : steps.toReversed() });
+    expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 2 });
+    expect(outcome.world.picks).toBe(1);
+  });
+
   it('fails a step of a pool in which no host can serve', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { on: { anyOf: 'control-plane' } })] });
     expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 0, failed: [{ step: 'a', error: { code: 'cluster-unreachable' } }] });

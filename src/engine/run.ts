@@ -69,6 +69,8 @@ export class Run<A, G> {
       const open = stage === 'running' ? due : pending;
       const { skip, start } = moves({ steps, open, states, causes, busy: this.#busy, down: this.#down, awaited: this.#awaited, room, stage });
       this.#guard(() => skip.forEach(({ step, cause }) => this.#board.skip(step, cause)));
+      // All hosts are taken before the first step of a pool chooses one.
+      for (const { on } of start) if ('hostId' in on) this.#busy.add(on.hostId);
       for (const step of start) this.#launch(step);
       if (skip.length === 0) return;
     }
@@ -79,7 +81,6 @@ export class Run<A, G> {
     this.#awaited.delete(step.id);
     this.#running += 1;
     const hostId = 'hostId' in step.on ? step.on.hostId : undefined;
-    if (hostId !== undefined) this.#busy.add(hostId);
     const { takesDown = [] } = step;
     for (const what of takesDown) this.#down.add(what);
     void this.#runOn(step, hostId)
@@ -128,20 +129,28 @@ export class Run<A, G> {
     const signal = mayNotStart(stop, isCleaner(step));
     const pool = step.on.anyOf;
     // Listed before the choice, because one of them may become free during it.
-    const taken = [...this.#busy].filter((hostId) => ports.isInPool?.(pool, hostId) === true);
+    const hostIds = ports.hostsOf?.(pool) ?? [];
+    const taken = hostIds.filter((hostId) => this.#busy.has(hostId));
+    // A choice costs a round trip, and would be outdated when a host becomes free.
+    if (taken.length > 0 && taken.length === hostIds.length) return this.#await(step, taken);
     try {
       const hostId = await abortable(ports.pick(pool, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
       if (!this.#busy.has(hostId)) {
         this.#busy.add(hostId);
         return hostId;
       }
-      this.#awaited.set(step.id, [hostId, ...taken]);
-      this.#board.move(step, 'pending');
+      this.#await(step, [hostId, ...taken]);
     } catch (error) {
       if (signal.aborted) this.#board.skip(step, { stopped: true });
       else this.#board.fail(step, undefined, asAppError(error));
     }
     return undefined;
+  }
+
+  /** Lets a step wait until one of these hosts is free. */
+  #await(step: Step<A, G>, hostIds: readonly HostId[]): undefined {
+    this.#awaited.set(step.id, hostIds);
+    this.#board.move(step, 'pending');
   }
 
   #emitGuarded(emit: (body: EventBody) => void, body: EventBody): void {

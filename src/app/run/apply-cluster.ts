@@ -135,7 +135,7 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
   let locked: FleetLock | undefined;
   return {
     pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { except: leftOutOf(pool), onWaiting }),
-    isInPool: (pool, hostId) => controlPlanes.includes(hostId) && hostId !== leftOutOf(pool),
+    hostsOf: (pool) => controlPlanes.filter((hostId) => hostId !== leftOutOf(pool)),
     run: (hostId, step, run) => {
       const host = fleet.get(hostId);
       if (host === undefined) throw new AppError('internal', `${hostId} is not in the fleet`);

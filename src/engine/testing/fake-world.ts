@@ -35,6 +35,7 @@ export class FakeWorld {
   readonly locked: (readonly HostId[])[] = [];
   readonly provided: Uint8Array[] = [];
   released = 0;
+  picks = 0;
   readonly lost = new AbortController();
   readonly clock: VirtualClock;
   readonly pools: Readonly<Record<string, readonly string[]>>;
@@ -47,7 +48,7 @@ export class FakeWorld {
   ports(): Ports<FakeAction, FakeGate> {
     return {
       pick: (pool, signal, busy) => this.#pick(pool, signal, busy),
-      isInPool: (pool, hostId) => this.pools[pool]?.includes(hostId) === true,
+      hostsOf: (pool) => (this.pools[pool] ?? []).map(toHostId),
       run: (hostId, step, { outputs, signal }) => this.#run({ hostId, step, outputs, signal }),
       judge: (gate) => Promise.resolve(this.#judge(gate)),
       lock: (hostIds) => Promise.resolve(this.#lock(hostIds)),
@@ -55,6 +56,7 @@ export class FakeWorld {
   }
 
   async #pick(pool: string, signal: AbortSignal, busy: ReadonlySet<HostId>): Promise<HostId> {
+    this.picks += 1;
     await this.clock.sleep(1, signal);
     const hostIds = (this.pools[pool] ?? []).map(toHostId);
     const hostId = hostIds.find((each) => !busy.has(each)) ?? hostIds[0];
