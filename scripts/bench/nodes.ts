@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
-import { READY_STEP } from '../../src/planners/deploy/phases/settle.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { round1 } from './run-timed.ts';
 import { ROUNDS } from './lab-work.ts';
@@ -66,7 +65,7 @@ export async function measureNodes(): Promise<object> {
       const { seconds: addControlPlaneSeconds } = await apply();
       await without(WORKER);
       const { seconds: removeWorkerSeconds } = await apply('--allow', `remove=${WORKER}`);
-      const drain = { drainSeconds: stepSeconds(`${CONTROL_PLANE}/drain`), movedPodsSeconds: stepSeconds(READY_STEP) };
+      const drain = { drainSeconds: stepSeconds(`${CONTROL_PLANE}/drain`), movedPodsSeconds: stepSeconds('cluster/ready') };
       rounds.push({ addWorkerSeconds, removeControlPlaneSeconds, ...drain, addControlPlaneSeconds, removeWorkerSeconds, stolenPercent: { addWorker, removeControlPlane } });
       console.log(`round ${round + 1}: ${JSON.stringify(rounds.at(-1))}`);
     }

@@ -51,6 +51,12 @@ describe('a node is added to a running cluster', () => {
     expect(said.join('\n')).not.toContain('could not be seen');
   });
 
+  it('a worker with a label: the others are still not looked at', async () => {
+    const { planned, asked } = await planFrom(clusterWith(), clusterWith({ ...node('w-2', 22), labels: { disk: 'fast' } }), ['w-2']);
+    expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-2']);
+    expect(planned.plan.steps.map(({ id }) => id)).toContain('w-2/settings');
+  });
+
   it('a worker, while another one of the file has not joined: all are looked at', async () => {
     const { planned, asked } = await planFrom(clusterWith(), clusterWith(node('w-2', 22), node('w-3', 23)), ['w-3']);
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2', 'w-3']);

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { foreign } from '../../model/foreign.ts';
 import { policies } from '../../parts/addons/policies/policies.ts';
-import { READY_STEP } from '../deploy/phases/settle.ts';
 import { planDeploy, plannedParts } from '../deploy/plan-deploy.ts';
 import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
@@ -46,7 +45,7 @@ describe('network policies are enforced', () => {
 
   it.each(['w-1', 'cp-3'])('on %s before the run ends in which it joins', (node) => {
     const { plan } = planDeploy(inputFor(fileWith('enabled'), neverJoined(enforced, fileWith('enabled'), node)));
-    const awaited = plan.steps.find(({ id }) => id === READY_STEP)?.actions.flatMap(({ action }) => (action.kind === 'rolled-out' ? [action.workload] : []));
+    const awaited = plan.steps.find(({ id }) => id === 'cluster/ready')?.actions.flatMap(({ action }) => (action.kind === 'rolled-out' ? [action.workload] : []));
     expect(awaited).toEqual(['kube-system/DaemonSet/kube-proxy', FLANNEL_WORKLOAD, POLICY_WORKLOAD]);
   });
 

@@ -12,7 +12,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { waitsFor } from '../../plan/waits-for.ts';
 import { guardOf } from './disruption-guard.ts';
 import type { DraftNeed, StepHandle } from './step-handle.ts';
-import type { DeployPlan, DeployStep, Draft } from './step-types.ts';
+import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
 
 /** A step that is not planned. Either a fact that it relies on could not be observed, or a step that it needs is refused. */
 export interface RefusedStep {
@@ -37,6 +37,7 @@ export class DraftBoard {
   readonly #refused = new Map<string, RefusedStep>();
   readonly #offered = new Map<string, Draft>();
   readonly #probes: ProbeRequest[] = [];
+  readonly #reaches = new Map<string, Reach>();
   /** The last step that takes down each thing. */
   readonly #lastDown = new Map<string, string>();
   #held: readonly DraftNeed[] = [];
@@ -60,7 +61,7 @@ export class DraftBoard {
 
   /** Adds the draft as a step, unless all its goals are met or it is refused. Throws if another step has its id. */
   add(draft: Draft): StepHandle {
-    this.#askAll(draft);
+    this.#note(draft);
     if (this.#refused.has(draft.id)) return handle(draft.id, 'refused');
     const judged = this.#judge(draft);
     if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
@@ -90,13 +91,13 @@ export class DraftBoard {
 
   /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
   addMeans(draft: Draft): StepHandle {
-    this.#askAll(draft);
+    this.#note(draft);
     return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))));
   }
 
   /** Offers a helper step that has no goal of its own. It is planned before the first step with a goal that needs it, or not at all. */
   offerMeans(draft: Draft): StepHandle {
-    this.#askAll(draft);
+    this.#note(draft);
     const blocked = this.#refuseBlocked(draft);
     if (blocked === undefined) this.#offered.set(draft.id, draft);
     return blocked ?? handle(draft.id, 'offered');
@@ -151,6 +152,12 @@ export class DraftBoard {
     return [...this.#refused.values()];
   }
 
+  /** What the planned and the refused steps are about, except those that concern only their own machine. */
+  reaches(): readonly Reach[] {
+    const planned = this.steps().flatMap(({ id, on }) => this.#reaches.get(id) ?? ('hostId' in on ? [] : 'all'));
+    return [...planned, ...this.refused().flatMap(({ id, hostId }) => (hostId === undefined ? (this.#reaches.get(id) ?? 'all') : []))];
+  }
+
   plan(desired: string): DeployPlan {
     return { desired, basis: this.#basis.relied(), steps: this.steps(), texts: this.texts.all() };
   }
@@ -167,7 +174,9 @@ export class DraftBoard {
     return { host: hostId === undefined ? unknown('no single host') : hostOf(this.#observed, hostId), cluster: this.#observed.cluster };
   }
 
-  #askAll({ actions }: Draft): void {
+  /** Notes what is known of a draft whatever becomes of it. */
+  #note({ id, reach, actions }: Draft): void {
+    if (reach !== undefined) this.#reaches.set(id, reach);
     for (const { action } of actions) this.ask(action);
   }
 

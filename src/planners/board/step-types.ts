@@ -72,12 +72,17 @@ export interface TurnOnControlPlane {
   readonly gateDeadlineMs: number;
 }
 
+/** The machines that a step is about: one node, the nodes that join, or all. */
+export type Reach = { readonly node: string } | 'joining' | 'all';
+
 /** A step as its planner drafts it, before its goals are checked. */
 export interface Draft {
   readonly id: string;
   readonly title: string;
   readonly on: { readonly hostId: HostId } | { readonly anyOf: Pool };
   readonly needs?: readonly DraftNeed[];
+  /** Default: all for a step of a pool, and only its own machine for any other. */
+  readonly reach?: Reach;
   /** Conditions besides those that follow from what it disrupts. */
   readonly gates?: readonly Gate[];
   /** Disruptions that its actions do not show. */

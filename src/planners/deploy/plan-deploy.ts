@@ -36,7 +36,7 @@ import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 import { needsEtcdBridge } from '../upgrade/needs-etcd-bridge.ts';
 import type { IsContent, Planning } from './planning.ts';
 import { traitProbes } from './planning.ts';
-import type { DeployPlan } from '../board/step-types.ts';
+import type { DeployPlan, Reach } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import type { Start } from './decide-start.ts';
 import { decideStart } from './decide-start.ts';
@@ -73,6 +73,8 @@ export interface DeployAnswer {
   readonly plan: DeployPlan;
   /** Steps that are left out, because something that they rely on could not be observed. */
   readonly refused: readonly RefusedStep[];
+  /** What the steps are about, besides their own machines. */
+  readonly reaches: readonly Reach[];
   /** Changes that this version does not support. Nothing may run while there are any. */
   readonly unsupported: readonly Unsupported[];
   /** Every difference between the file and the cluster. Empty if the cluster could not be observed. */
@@ -90,7 +92,7 @@ export interface DeployAnswer {
 /** Plans everything that is missing between the machines and the cluster of the file. Pure. */
 export function planDeploy(input: DeployInput): DeployAnswer {
   const { board, ...drafted } = draftDeploy(input);
-  return { plan: board.plan(input.desired), refused: board.refused(), ...drafted };
+  return { plan: board.plan(input.desired), refused: board.refused(), reaches: board.reaches(), ...drafted };
 }
 
 /** Facts that decide whether there is a cluster. */
@@ -124,7 +126,7 @@ function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   });
 }
 
-interface Drafted extends Omit<DeployAnswer, 'plan' | 'refused'> {
+interface Drafted extends Omit<DeployAnswer, 'plan' | 'refused' | 'reaches'> {
   readonly board: DraftBoard;
 }
 

@@ -20,8 +20,7 @@ import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf } from '../deploy
 import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 
-export const CA_STEP = 'cluster/ca';
-export const TOKEN_STEP = 'cluster/token';
+const TOKEN_STEP = 'cluster/token';
 /** As long as the token of `kubeadm init`. */
 const TOKEN_MINUTES = 24 * 60;
 
@@ -92,7 +91,8 @@ function initContent(planning: Planning, context: NodeContext, traits: HostTrait
 export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
   const authority = { title: 'the certificate authority', files: [{ path: CLUSTER_CA, slot: CA_SLOT }], pin: { path: CLUSTER_CA, slot: PIN_SLOT } };
   return board.addMeans({
-    id: CA_STEP,
+    id: 'cluster/ca',
+    reach: 'joining',
     title: 'read the CA certificate',
     on: { anyOf: CONTROL_PLANES },
     needs: after(init),
@@ -103,7 +103,7 @@ export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
 /** Drafts the token with which nodes join a running cluster. */
 export function planToken({ board }: Planning, api: readonly DraftNeed[]): StepHandle {
   const actions = [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })];
-  return board.addMeans({ id: TOKEN_STEP, title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
+  return board.addMeans({ id: TOKEN_STEP, reach: 'joining', title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
 }
 
 /** Drafts the step that reads the keys for control planes that join. `creator`: the control plane that runs init in this plan. */

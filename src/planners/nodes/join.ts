@@ -108,6 +108,7 @@ export function planForgottenJoin(planning: Planning, context: NodeContext, need
   return planning.board.add({
     id: `${name}/forget-join`,
     title: 'remove an interrupted join from the cluster',
+    reach: { node: name },
     on: { anyOf: controlPlanesBut(name) },
     needs,
     gates: [{ gate: 'etcd-removable', node: name, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],

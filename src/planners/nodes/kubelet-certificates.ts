@@ -7,7 +7,6 @@ import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 
-export const ADDRESSES_STEP = 'cluster/addresses';
 const DEADLINE_SECONDS = 180;
 
 /** Drafts the list that tells control planes which serving certificate a kubelet may have. It comes before the joins, because the approver works without a run of kubewright. */
@@ -15,7 +14,8 @@ export function planAddresses({ board, defaults }: Planning, contexts: readonly 
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
   const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressesOf(node).join(',')]));
   return board.add({
-    id: ADDRESSES_STEP,
+    id: 'cluster/addresses',
+    reach: 'joining',
     title: 'list the addresses of the nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: api,

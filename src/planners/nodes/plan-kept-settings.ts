@@ -35,5 +35,5 @@ export function planSettingsBack({ board, restoredSettings }: Planning, { node }
   const labels = Object.fromEntries(Object.entries(kept.labels).filter(([key]) => !Object.hasOwn(node.labels.openFor(name), key)));
   const taints = kept.taints.filter(({ key, effect }) => !node.taints.openFor(name).some((taint) => taint.key === key && taint.effect === effect));
   const actions = [goal({ kind: 'settings-back', node: name, labels, taints })];
-  return board.add({ id: `${name}/labels-back`, title: 'give back the labels and taints of before', on: { anyOf: CONTROL_PLANES }, needs, actions });
+  return board.add({ id: `${name}/labels-back`, title: 'give back the labels and taints of before', reach: { node: name }, on: { anyOf: CONTROL_PLANES }, needs, actions });
 }

@@ -8,7 +8,7 @@ import type { Pool, Draft } from '../board/step-types.ts';
 
 /** The step that lets a node take pods again after a drain. */
 export function returnDraft(node: string, title: string, pool: Pool): Draft {
-  return { id: `${node}/return`, title, on: { anyOf: pool }, actions: [goal({ kind: 'node-returned', node })] };
+  return { id: `${node}/return`, title, reach: { node }, on: { anyOf: pool }, actions: [goal({ kind: 'node-returned', node })] };
 }
 
 /** Drafts the return of a node that an earlier run drained, and that stays in the cluster. */
@@ -25,5 +25,12 @@ export function planNodeSettings(planning: Planning, { node }: NodeContext, need
   const { dropLabels, dropTaints, isRecorded, dropsAnnotations } = planning.board.read(undefined, droppedSettingsKey(node.name, labels, taints)) ?? NOTHING_LEFT;
   if (Object.keys(labels).length + taints.length === 0 && !isRecorded) return undefined;
   const action = { kind: 'node-settings', node: node.name, labels, taints, dropLabels, dropTaints, ...(dropsAnnotations && { dropsAnnotations }) } as const;
-  return planning.board.add({ id: `${node.name}/settings`, title: 'set labels and taints', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
+  return planning.board.add({
+    id: `${node.name}/settings`,
+    title: 'set labels and taints',
+    reach: { node: node.name },
+    on: { anyOf: CONTROL_PLANES },
+    needs,
+    actions: [goal(action)],
+  });
 }

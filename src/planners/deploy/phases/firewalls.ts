@@ -44,6 +44,8 @@ export function closeFirewalls({ planning, concerned }: Deployment, { prepared, 
     planning.board.add({
       id: `${name}/firewall-close`,
       title: 'remove old rules from the firewall',
+      // The other nodes have such rules too.
+      reach: 'all',
       on: { hostId },
       needs: after(prepared.get(name)?.machine, firewalls.get(name), ...removed.map(({ forgotten }) => forgotten)),
       actions: ruleActions(planning, hostId, rules[role], 'close'),

@@ -15,10 +15,6 @@ const READY_SECONDS = 180;
 const PULLED_READY_SECONDS = 600;
 const ROLLOUT_SECONDS = 180;
 
-export const READY_STEP = 'cluster/ready';
-export const JOINED_READY_STEP = 'cluster/joined-ready';
-export const REVOKE_STEP = 'cluster/tokens';
-
 type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'entries' | 'upgraded' | 'secrets' | 'joins' | 'certificates' | 'removed'>;
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
@@ -35,7 +31,14 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   if (isRefused(ready)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
-  planning.board.add({ id: REVOKE_STEP, title: 'revoke bootstrap tokens', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal({ kind: 'tokens-revoked' })] });
+  planning.board.add({
+    id: 'cluster/tokens',
+    reach: 'joining',
+    title: 'revoke bootstrap tokens',
+    on: { anyOf: CONTROL_PLANES },
+    needs,
+    actions: [goal({ kind: 'tokens-revoked' })],
+  });
   return { ready };
 }
 
@@ -43,7 +46,8 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
 function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kubeProxy, addons }: Before, changes: readonly SomeStep[]): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
   return planning.board.add({
-    id: READY_STEP,
+    id: 'cluster/ready',
+    reach: 'joining',
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
@@ -60,7 +64,8 @@ function planJoinedReady({ board }: Planning, { addons, proofs }: Before): void 
   const joined = joinedSoFar(board);
   if (joined.length === 0) return;
   board.add({
-    id: JOINED_READY_STEP,
+    id: 'cluster/joined-ready',
+    reach: 'joining',
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(addons.network, ...joined.map((node) => proofs.get(node))),
