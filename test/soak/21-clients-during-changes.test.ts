@@ -4,6 +4,7 @@ import { parse, stringify } from 'yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { editNodes } from '../../src/spec/edit/edit-nodes.ts';
 import { pollUntil } from '../../src/util/poll.ts';
+import { secondsToApiServerEnd, watchApiServerEnd } from '../lab-support/api-server-end.ts';
 import { reportOfClient, startWritingClient } from '../lab-support/cluster-client.ts';
 import type { ClientFailure, ClientReport } from '../lab-support/cluster-client.ts';
 import { etcdMembers } from '../lab-support/etcd.ts';
@@ -127,7 +128,14 @@ describe('clients of a cluster whose nodes change', () => {
   it('are served when one edit removes the node that ran init and adds another', async () => {
     const spare = machines.find(({ name }) => name === SPARE)!;
     edit({ edit: 'remove', name: init.name }, { edit: 'add', node: { name: SPARE, address: spare.address, role: 'control-plane' } });
+    await watchApiServerEnd(init);
     expect(await applyServing([`remove=${init.name}`])).toEqual([]);
+  });
+
+  it('have lost its API server within 10 s, with default settings', async () => {
+    const seconds = await secondsToApiServerEnd(init);
+    console.log(`the API server of ${init.name} ended ${seconds.toFixed(1)} s after its manifest was removed`);
+    expect(seconds).toBeLessThanOrEqual(10);
   });
 
   it('then use a cluster in which verify, audit and plan find nothing', async () => {
