@@ -174,7 +174,12 @@ const succeededAll = (board: AnyBoard): AnyBoard => ({
 /** The real scheduler with one mistake each. */
 const mutants: readonly (readonly [string, (board: AnyBoard) => Moves<FakeStep>, (outcome: Outcome) => boolean])[] = [
   ['ignores needs', (board) => ({ ...nextMoves(board), ...(nextMoves(board).skip.length === 0 && { start: nextMoves(succeededAll(board)).start }) }), needsHold],
-  ['runs two per host', (board) => nextMoves({ ...board, busy: new Set() }), onePerHost],
+  // Steps of a pool keep waiting. Otherwise they would start again and again while no time passes.
+  [
+    'runs two per host',
+    (board) => nextMoves({ ...board, busy: new Set(), awaited: new Map([...board.awaited].map(([id, hostIds]) => [id, hostIds.filter((hostId) => !board.busy.has(hostId))])) }),
+    onePerHost,
+  ],
   ['forgets what is down', (board) => nextMoves({ ...board, down: new Set() }), oneDownAtATime],
   ['forgets the limit', (board) => nextMoves({ ...board, room: Infinity }), onePerHost],
   [
