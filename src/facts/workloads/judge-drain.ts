@@ -1,8 +1,9 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
 import type { Concern } from './concern.ts';
 import { allowedBy, countingBudget, judgeEviction } from './evictions.ts';
-import type { NoPlace, Placement } from './placement.ts';
-import { ignoresCordon } from './placement.ts';
+import type { NoPlace } from './no-place.ts';
+import type { Placement } from './placement.ts';
+import { ignoresCordon } from './selectors.ts';
 import type { Budget, Pod } from './workload-facts.ts';
 import { hasEnded, idOf } from './workload-facts.ts';
 import type { WorkloadIndex } from './workload-index.ts';
@@ -45,11 +46,16 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
   const concerns = [
     ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),
     ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
-    ...[...homeless].map(([pod, { why }]) => about(pod, 'nowhere-to-go', `${why}. It stays Pending${drain.returns ? ` until ${drain.node} takes pods again` : ''}`)),
+    ...[...homeless].map(([pod, noPlace]) => pending(pod, noPlace, drain)),
     ...live.flatMap((pod) => ofData(pod, drain, index)),
     ...pods.flatMap((pod) => ofDelays(pod, drain)),
   ];
   return { moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)), concerns, unmanaged };
+}
+
+function pending(pod: Pod, { why, countsDrained }: NoPlace, { node, returns }: Drain): Concern {
+  const afterRemoval = countsDrained === true ? ` at least until ${node} has left` : '';
+  return about(pod, 'nowhere-to-go', `${why}. It stays Pending${returns ? ` until ${node} takes pods again` : afterRemoval}`);
 }
 
 /** The pods of a dead node have ended already. */

@@ -11,7 +11,7 @@ export interface SavedWorkloads {
 }
 
 /**
- * What a restore does to the pods and volumes of each node of the backup. It deletes all Node objects, and with them their pods. A backup has no data of volumes.
+ * Judges the pods and volumes of each node in a backup. A restore deletes all Node objects, and with them their pods. A backup has no data of volumes.
  * `addresses`: the nodes of the cluster file.
  */
 export function judgeRestore({ nodes, pods, volumes }: SavedWorkloads, addresses: ReadonlyMap<string, string>): ReadonlyMap<string, readonly Concern[]> {

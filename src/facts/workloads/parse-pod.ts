@@ -1,5 +1,7 @@
 import { amountsOf, larger, plus } from './amounts.ts';
-import type { Amounts, AntiAffinity, LabelSelector, Labels, NodeTerm, Pod, Toleration } from './workload-facts.ts';
+import type { ConstraintsJson } from './parse-constraints.ts';
+import { parseConstraints } from './parse-constraints.ts';
+import type { Amounts, Labels, Pod } from './workload-facts.ts';
 
 export interface MetadataJson {
   readonly name: string;
@@ -19,14 +21,7 @@ interface ContainerJson {
   readonly ports?: readonly { readonly hostPort?: number; readonly hostIP?: string; readonly protocol?: string }[];
 }
 
-interface AntiAffinityJson {
-  readonly labelSelector?: LabelSelector;
-  readonly namespaces?: readonly string[];
-  readonly namespaceSelector?: LabelSelector;
-  readonly topologyKey: string;
-}
-
-interface SpecJson {
+interface SpecJson extends ConstraintsJson {
   readonly nodeName?: string;
   readonly priority?: number;
   readonly terminationGracePeriodSeconds?: number;
@@ -34,12 +29,6 @@ interface SpecJson {
   readonly initContainers?: readonly ContainerJson[];
   readonly resources?: { readonly requests?: Labels };
   readonly overhead?: Labels;
-  readonly nodeSelector?: Labels;
-  readonly tolerations?: readonly Toleration[];
-  readonly affinity?: {
-    readonly nodeAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly NodeTerm[] } };
-    readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly AntiAffinityJson[] };
-  };
   readonly volumes?: readonly { readonly name: string; readonly emptyDir?: { readonly medium?: string }; readonly persistentVolumeClaim?: { readonly claimName: string } }[];
 }
 
@@ -82,7 +71,7 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
     graceSeconds: spec.terminationGracePeriodSeconds ?? GRACE_SECONDS,
     priority: spec.priority ?? 0,
     requests: requestsOf(spec),
-    ...constraintsOf(spec, namespace),
+    ...parseConstraints(spec, namespace, labels),
     hostPorts: hostPortsOf(spec),
     claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
     emptyDirs: emptyDirsOf(spec),
@@ -92,18 +81,6 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
 function sortOf({ annotations = {}, ownerReferences = [] }: MetadataJson): Pod['sort'] {
   if (MIRROR in annotations) return 'static';
   return ownerReferences.some(({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1') ? 'daemon' : 'plain';
-}
-
-function constraintsOf(
-  { nodeSelector = {}, tolerations = [], affinity = {} }: SpecJson,
-  namespace: string,
-): Pick<Pod, 'nodeSelector' | 'nodeTerms' | 'tolerations' | 'antiAffinity'> {
-  return {
-    nodeSelector,
-    nodeTerms: affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,
-    tolerations,
-    antiAffinity: (affinity.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term) => antiAffinityOf(term, namespace)),
-  };
 }
 
 function stateOf({ phase = '', qosClass = '', conditions = [], containerStatuses = [] }: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
@@ -126,12 +103,6 @@ function requestsOf({ containers = [], initContainers = [], resources, overhead 
   }
   const running = containers.reduce((sum, container) => plus(sum, amountsOf(container.resources?.requests)), sidecars);
   return { ...plus({ ...larger(running, atStart), ...amountsOf(resources?.requests) }, amountsOf(overhead)), pods: 1 };
-}
-
-/** The labels of namespaces are not read. A term that selects namespaces counts for the pod's own one only if it selects all. */
-function antiAffinityOf({ labelSelector, namespaces = [], namespaceSelector, topologyKey }: AntiAffinityJson, own: string): readonly AntiAffinity[] {
-  const isOwn = namespaceSelector === undefined ? namespaces.length === 0 : Object.keys(namespaceSelector).length === 0;
-  return labelSelector === undefined ? [] : [{ selector: labelSelector, namespaces: [...new Set([...namespaces, ...(isOwn ? [own] : [])])], topologyKey }];
 }
 
 /** Nobody expects files in memory or in `/tmp` to stay. */

@@ -46,6 +46,7 @@ export function parseWorkloads(answer: string): WorkloadFacts {
     budgets: list('budgets', parseBudget),
     volumes: list('volumes', parseVolume),
     daemonSets: new Set(list('daemonSets', ({ metadata }: { readonly metadata: MetadataJson }) => `${metadata.namespace ?? ''}/${metadata.name}`)),
+    namespaces: new Map(list('namespaces', ({ metadata }: { readonly metadata: MetadataJson }) => [[metadata.name, metadata.labels ?? {}] as const])),
   };
 }
 

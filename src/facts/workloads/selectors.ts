@@ -45,3 +45,16 @@ export function tolerates(tolerations: readonly Toleration[], taint: NodeTaint):
     return operator === 'Equal' ? value === (taint.value ?? '') : meets({ key: 'value', operator, values: [value] }, { value: taint.value ?? '' });
   });
 }
+
+const UNSCHEDULABLE = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' } as const;
+
+/** Whether the scheduler may put the pod on a cordoned node. */
+export const ignoresCordon = ({ tolerations }: Pod): boolean => tolerates(tolerations, UNSCHEDULABLE);
+
+/** kubewright uncordons the nodes of an interrupted run first. */
+export const isKeptOffByCordon = (pod: Pod, { isCordoned, isMarked }: Place): boolean => isCordoned && !isMarked && !ignoresCordon(pod);
+
+/** The taints that keep a pod off a node, except that of a cordon. */
+export function taintsAgainst({ tolerations }: Pod, { taints }: Place): readonly NodeTaint[] {
+  return taints.filter((taint) => taint.effect !== 'PreferNoSchedule' && taint.key !== UNSCHEDULABLE.key && !tolerates(tolerations, taint));
+}

@@ -33,11 +33,26 @@ export interface NodeTaint {
   readonly effect: string;
 }
 
-/** The pod may not run where a selected pod runs, among nodes with the same value of `topologyKey`. */
-export interface AntiAffinity {
+/** A term of required pod affinity or anti-affinity. Nodes with the same value of `topologyKey` form a domain. */
+export interface PodTerm {
   readonly selector: LabelSelector;
   readonly namespaces: readonly string[];
+  /** Selects further namespaces by their labels. */
+  readonly namespaceSelector: LabelSelector | undefined;
   readonly topologyKey: string;
+}
+
+/** A topology spread constraint with `DoNotSchedule`. */
+export interface Spread {
+  /** Undefined if it counts no pod. */
+  readonly selector: LabelSelector | undefined;
+  readonly topologyKey: string;
+  readonly maxSkew: number;
+  readonly minDomains: number;
+  /** Only nodes that the pod's node selector and node affinity accept count. */
+  readonly honorsAffinity: boolean;
+  /** Only nodes whose taints the pod tolerates count. A cordon is such a taint. */
+  readonly honorsTaints: boolean;
 }
 
 /** The fields of a pod that matter for maintenance. */
@@ -69,7 +84,9 @@ export interface Pod {
   /** Undefined if it has no required node affinity. */
   readonly nodeTerms: readonly NodeTerm[] | undefined;
   readonly tolerations: readonly Toleration[];
-  readonly antiAffinity: readonly AntiAffinity[];
+  readonly affinity: readonly PodTerm[];
+  readonly antiAffinity: readonly PodTerm[];
+  readonly spread: readonly Spread[];
   readonly hostPorts: readonly { readonly port: string; readonly address: string }[];
   /** Names of its PersistentVolumeClaims. */
   readonly claims: readonly string[];
@@ -122,6 +139,8 @@ export interface WorkloadFacts {
   readonly volumes: readonly Volume[];
   /** `namespace/name`. */
   readonly daemonSets: ReadonlySet<string>;
+  /** The labels of each namespace. */
+  readonly namespaces: ReadonlyMap<string, Labels>;
 }
 
 export const idOf = ({ namespace, name }: Pick<Pod, 'namespace' | 'name'>): string => `${namespace}/${name}`;

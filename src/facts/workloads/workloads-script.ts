@@ -11,6 +11,7 @@ const LISTS = {
   budgets: '/apis/policy/v1/poddisruptionbudgets',
   volumes: '/api/v1/persistentvolumes',
   daemonSets: '/apis/apps/v1/daemonsets',
+  namespaces: '/api/v1/namespaces',
 } as const;
 
 export type ListName = keyof typeof LISTS;

@@ -19,6 +19,12 @@ export const claiming = (claimName: string): object => ({ volumes: [{ name: 'dat
 export const avoiding = (app: string): object => ({
   affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: { matchLabels: { app } }, topologyKey: HOSTNAME }] } },
 });
+export const following = (app: string, topologyKey = HOSTNAME, more: object = {}): object => ({
+  affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: { matchLabels: { app } }, topologyKey, ...more }] } },
+});
+export const spreading = (app: string, more: object = {}): object => ({
+  topologySpreadConstraints: [{ labelSelector: { matchLabels: { app } }, topologyKey: HOSTNAME, maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...more }],
+});
 
 /** A ready pod of a ReplicaSet in the namespace `shop`. Its label `app` is its name without the last part. */
 export function podJson(name: string, nodeName: string, { metadata, spec, status }: Parts = {}): object {
