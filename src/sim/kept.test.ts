@@ -1,7 +1,9 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import type { Action } from '../actions/action.ts';
 import { kindOf } from '../actions/kinds.ts';
+import { FakeRoot } from '../actions/testing/run-compiled.ts';
+import { defaultVersion, release } from '../catalogue/catalogue.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { KEPT_SETTINGS_NAME } from '../facts/kept-settings.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
@@ -12,7 +14,8 @@ import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { inputFor } from '../planners/testing/deploy-input.ts';
 import { withHost } from '../planners/testing/running.ts';
-import { applyOn, loadedOf, planOn, restoreOn } from './deployment.ts';
+import type { Command } from './deployment.ts';
+import { applyOn, loadedOf, planOn, restoreOn, rotateCaOn, rotateSaKeyOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { backupOf } from './testing/backup-of.ts';
@@ -65,6 +68,16 @@ describe('settings of kubelets', () => {
     expect(plan.texts[settings.content.text]).not.toContain('maxPods');
     expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-1)).toBe('pods-kept');
   });
+});
+
+it.each<readonly [string, Command, string]>([
+  ['pod-tokens', rotateSaKeyOn, 'pod-tokens'],
+  ['trust-new-ca', rotateCaOn, 'kubelet-cas'],
+])('the step %s of a rotation restarts one worker first, and fails if it loses pods', async (name, command, restart) => {
+  const { planned } = await command(running(), loadedOf(whole), { onRecord: ({ operator }) => operator.kill() });
+  const steps = planned.plan.steps.filter(({ id }) => id.endsWith(`/${name}`));
+  expect(steps.map((step) => kindsOf(step)?.slice(-3))).toEqual(whole.nodes.map(() => ['pods-noted', restart, 'pods-kept']));
+  expect(steps.slice(-3).map(({ needs }) => needs)).toEqual(['cp-3', 'w-1', 'w-1'].map((node) => [{ step: `${node}/${name}`, when: 'succeeded' }]));
 });
 
 describe('a component of a control plane', () => {
@@ -131,4 +144,21 @@ describe('labels and taints that others have set', () => {
     await restoreOn(restoringOf)(world, loadedOf(whole));
     expect(world.cluster?.nodes['w-1']).toMatchObject({ labels: { disk: 'ssd' }, taints: [dedicated] });
   });
+});
+
+it.each<readonly [string, boolean]>([
+  ['gives the CoreDNS of the backup the image of the release', true],
+  ['goes on if the backup has no CoreDNS', false],
+])('a restore %s', async (_what, hasDns) => {
+  const world = new SimWorld(whole, new VirtualClock());
+  const { planned } = await restoreOn(backupOf(deployed, loadedOf(whole)))(world, loadedOf(whole), { onRecord: ({ operator }) => operator.kill() });
+  const init = planned.plan.steps.flatMap(({ actions }) => actions).filter(({ action }) => action.kind === 'kubeadm-init');
+  const root = new FakeRoot();
+  onTestFinished(() => root.remove());
+  root.moves('/etc/kubernetes');
+  root.standIn('kubeadm');
+  root.standIn('kubectl', `case "$*" in *' get deployment/coredns '*) ${hasDns ? 'echo deployment.apps/coredns' : ':'} ;; esac`);
+  expect(root.run(init).exitCode).toBe(0);
+  const changes = root.calls().flatMap((call) => /kubeadm init|set image .*/.exec(call) ?? []);
+  expect(changes).toEqual(['kubeadm init', 'kubeadm init', ...(hasDns ? [`set image deployment/coredns coredns=${release(defaultVersion).images.coredns}`] : [])]);
 });

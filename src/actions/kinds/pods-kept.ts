@@ -54,7 +54,7 @@ are_judged() {
 kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
 awk -v allowed=${quote(` ${expected.join(' ')} `)} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
 if [ -s "$KW_IN/pods-lost" ]; then
-  printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. It keeps its new settings, and no further node follows:`)}
+  printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`)}
   head -n ${SHOWN} "$KW_IN/pods-lost"
   exit 1
 fi

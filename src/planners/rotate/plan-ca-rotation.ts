@@ -11,6 +11,7 @@ import { slotId } from '../../plan/plan.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
+import { keepingPods, oneWorkerFirst } from '../nodes/keeping-pods.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../files/api-proxy.ts';
 import { hostIdOfNode, servingNodes } from '../deploy/planning.ts';
@@ -159,7 +160,9 @@ function planRound({ board, standings }: RotationPlanning, { round, nodes, befor
   for (const { context } of nodes.filter(isControlPlane)) turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
   const workers = round === 'issued' ? [] : nodes.filter((each) => !isControlPlane(each));
   const given = round === 'both' ? slotOf('ca.crt') : undefined;
-  turns.inBatches(workers, workers.length, ({ context }, own) => own.addMeans(draftOn(context, [kubeletAction(context, round, given)])));
+  const plan = ({ context }: CaStanding, own: Turns): void => void own.addMeans(draftOn(context, kubeletActions(context, round, given)));
+  if (round === 'both') oneWorkerFirst(turns, workers, plan);
+  else turns.inBatches(workers, workers.length, plan);
   return turns.needs().map(({ step }) => step);
 }
 
@@ -167,12 +170,14 @@ function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Rou
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
   return [
     means({ kind: 'control-plane-cas', node: context.node.name, state: round, components: componentsToRestart(board, context), given }),
-    ...(round === 'issued' ? renewalProofs(board, context) : [servingProof(context), kubeletAction(context, round)]),
+    ...(round === 'issued' ? renewalProofs(board, context) : [servingProof(context), ...kubeletActions(context, round)]),
   ];
 }
 
-function kubeletAction({ node }: NodeContext, state: Round, given?: Slot<'text'>): Planned<Action> {
-  return means({ kind: 'kubelet-cas', node: node.name, state, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA }, ...(given !== undefined && { given }) });
+/** A kubelet that ends pods does so at its first restart. */
+function kubeletActions({ node }: NodeContext, state: Round, given?: Slot<'text'>): readonly Planned<Action>[] {
+  const restart = [means({ kind: 'kubelet-cas', node: node.name, state, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA }, ...(given !== undefined && { given }) })];
+  return state === 'both' ? keepingPods(node.name, restart) : restart;
 }
 
 /** Second round. Kubelets come after all control planes, so that any control plane can sign for them. */

@@ -12,7 +12,8 @@ import type { StepHandle } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { hostIdOfNode, servingNodes, apiServerOf } from '../deploy/planning.ts';
+import { hostIdOfNode, isControlPlane, servingNodes, apiServerOf } from '../deploy/planning.ts';
+import { keepingPods, oneWorkerFirst } from '../nodes/keeping-pods.ts';
 import { componentsToRestart } from '../settings/plan-certificate-renewal.ts';
 import { podsProof, servingProof } from '../settings/plan-components.ts';
 import type { DeployPlan } from '../board/step-types.ts';
@@ -186,10 +187,14 @@ function planTokens({ board, standings, nodes, apiClients }: KeyPlanning, before
   const on = { anyOf: CONTROL_PLANES } as const;
   const turns = new Turns(board, { needs: after(...before) });
   turns.addMeans({ id: 'cluster/secret-tokens', title: 'replace the tokens in Secrets', on, actions: [means({ kind: 'secret-tokens', oldKeys })] });
-  turns.inBatches(nodes, nodes.length, (context, own) => {
+  const renew = (context: NodeContext, own: Turns): void => {
     const { name } = context.node;
-    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { hostId: hostIdOfNode(context) }, actions: [means({ kind: 'pod-tokens', node: name, oldKeys })] });
-  });
+    const actions = keepingPods(name, [means({ kind: 'pod-tokens', node: name, oldKeys })]);
+    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { hostId: hostIdOfNode(context) }, actions });
+  };
+  const workers = nodes.filter((context) => !isControlPlane(context));
+  turns.inBatches(nodes.filter(isControlPlane), 1, renew);
+  oneWorkerFirst(turns, workers, renew);
   const restart = means({ kind: 'api-clients-restarted', workloads: apiClients, digest: `key after ${oldKeys.join(' ')}` });
   if (apiClients.length > 0) turns.addMeans({ id: 'cluster/api-clients', title: 'restart programs that read their token only once', on, actions: [restart] });
   return [turns.addMeans({ id: 'cluster/tokens-read', title: 'wait until programs have read their new tokens', on, actions: [means({ kind: 'tokens-read' })] })];

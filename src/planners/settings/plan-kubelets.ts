@@ -25,15 +25,12 @@ import { kubeletZeros } from './kubelet-zeros.ts';
 import { mergePatch } from './merge-patch.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import { rollOut } from '../maintenance/roll-out.ts';
-import { keepingPods } from '../nodes/keeping-pods.ts';
+import { keepingPods, kubeletsAtOnce } from '../nodes/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf } from './drained-fields.ts';
 import type { DrainNeed } from './drained-fields.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
-/** Minimum number of workers whose kubelets restart in parallel. In large clusters it is a twentieth of them, so that a setting that breaks kubelets stops early. */
-const FEWEST_AT_ONCE = 3;
-const GROUPS = 20;
 const READY_SECONDS = 120;
 
 interface KubeletNeeds {
@@ -70,7 +67,7 @@ export function planKubelets(planning: Planning, contexts: readonly NodeContext[
     turns.inBatches([context], 1, plan);
     return isPlanned(steps.get(context.node.name));
   });
-  if (first >= 0) turns.inBatches(workers.slice(first + 1), Math.max(FEWEST_AT_ONCE, Math.ceil(workers.length / GROUPS)), plan);
+  if (first >= 0) turns.inBatches(workers.slice(first + 1), kubeletsAtOnce(workers.length), plan);
   return { byNode: steps, last: turns.last() };
 }
 
