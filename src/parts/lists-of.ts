@@ -38,6 +38,11 @@ export function networkWorkloads(): readonly string[] {
   return everyAppliedPart().flatMap(({ workloads = [] }) => workloads.flatMap(({ name, isOfNetwork }) => (isOfNetwork === true ? [name] : [])));
 }
 
+/** Deployments whose replicas must run on different nodes. A cluster may lack some of them. */
+export function spreadWorkloads(): readonly string[] {
+  return everyAppliedPart().flatMap(({ workloads = [] }) => workloads.flatMap(({ name, check }) => (check === 'spread' ? [name] : [])));
+}
+
 export const nodeImagesOf = (parts: Parts): readonly ImageRole[] => allOf(parts).flatMap(({ artifacts }) => artifacts?.nodeImages ?? []);
 export const archivesOf = (parts: readonly Part[]): readonly OwnArchive[] => parts.flatMap(({ artifacts }) => artifacts?.archive ?? []);
 export const programsOf = ({ artifacts }: Part): readonly string[] => artifacts?.programs ?? [];

@@ -115,6 +115,14 @@ it('reboots after an update only where the system asks for it', async () => {
   expect((await osUpdate(world, loaded)).planned.plan.steps).toEqual([]);
 });
 
+it('ends with a wait for the replicas of add-ons that a drain has moved', async () => {
+  const [world, name] = [running(), 'kube-system/Deployment/coredns'];
+  world.cluster!.workloads = { ...world.cluster!.workloads, [name]: { ...world.cluster!.workloads[name]!, podNodes: ['cp-1', 'w-1'] } };
+  const end = await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded);
+  await expectWhole(world, end);
+  expect(end.planned.plan.steps.at(-1)).toMatchObject({ id: 'cluster/addons-back', actions: [{ action: { kind: 'rolled-out', workload: name } }] });
+});
+
 it('leaves reboots for later, and then does only those that are needed', async () => {
   const world = running();
   world.machine('w-2').write(MIRROR, 'linux-image-amd64 2');

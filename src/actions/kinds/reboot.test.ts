@@ -1,47 +1,31 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import type { Action } from '../action.ts';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
-let root: FakeRoot;
-const BOOT_ID = 'boot-1';
-
-function put(path: string, text = ''): void {
-  mkdirSync(dirname(root.at(path)), { recursive: true });
-  writeFileSync(root.at(path), text);
+/** Each question takes a minute and gets the next answer. Without one, the API server rejects the connection. The kubelet starts after the first question. */
+function awaitKubelet(...answers: readonly string[]) {
+  const root = new FakeRoot();
+  onTestFinished(() => root.remove());
+  mkdirSync(root.at('proc/sys/kernel/random'), { recursive: true });
+  writeFileSync(root.at('proc/sys/kernel/random/boot_id'), 'new\n');
+  writeFileSync(root.at('answers'), `${answers.join('\n')}\n`);
+  const asked = `$(grep -c ^kubectl ${root.at('calls')})`;
+  root.standIn('sleep');
+  root.standIn('date', `echo $((60 * ${asked}))`);
+  root.standIn('journalctl', 'echo E0102 etcd does not start');
+  root.standIn('systemctl', `[ ${asked} -gt 1 ] || { echo inactive; exit 3; }; echo active`);
+  root.standIn('kubectl', `sed -n "${asked}p" ${root.at('answers')} | grep . || { echo 'connection refused' >&2; exit 1; }`);
+  const { exitCode, output } = root.run([{ role: 'means', action: { kind: 'kubelet-back', node: 'cp-1' } }]);
+  return { exitCode, said: output.map((line) => line.replace(/^.*?waiting for /, '')) };
 }
 
-beforeEach(() => {
-  root = new FakeRoot();
-  root.moves('/run/kubewright', '/run/reboot-required', '/boot');
-  for (const name of ['systemd-run', 'rpm']) root.standIn(name);
-  put('calls');
-  put('/proc/sys/kernel/random/boot_id', `${BOOT_ID}\n`);
-  put('/run/kubewright/lock');
-});
-afterEach(() => root.remove());
+it('waits until the kubelet of this boot is Ready, and says how far the node is', () =>
+  expect(awaitKubelet('', '', 'old True kubelet is posting ready status', 'new False runtime is down', 'new True kubelet is posting ready status')).toEqual({
+    exitCode: 0,
+    said: ['kubelet.service, which is inactive', 'an API server to answer', 'the kubelet to report this boot', 'the kubelet to be Ready: runtime is down'],
+  }));
 
-function reboots(action: Action): boolean {
-  expect(root.run([{ role: 'means', action }]).exitCode).toBe(0);
-  return root.calls().some((call) => call.startsWith('systemd-run'));
-}
-
-const optional: Action = { kind: 'reboot', bootId: BOOT_ID, isOptional: true };
-
-it('reboots once', () => {
-  expect(reboots({ kind: 'reboot', bootId: 'boot-0' })).toBe(false);
-  expect(reboots({ kind: 'reboot', bootId: BOOT_ID })).toBe(true);
-  expect(readFileSync(root.at('/run/kubewright/rebooting'), 'utf8')).toBe('');
-});
-
-it.each<readonly [string, () => void, boolean]>([
-  ['nothing', () => undefined, false],
-  ['the marker of Debian', () => put('/run/reboot-required'), true],
-  ['a kernel that came after the boot', () => put('/boot/vmlinuz-6.1.0-99-amd64'), true],
-  ['an RPM from before the boot', () => root.standIn('rpm', 'echo 1000 glibc; echo package dbus is not installed; exit 1'), false],
-  ['an RPM that came after the boot', () => root.standIn('rpm', 'echo "$(date +%s) glibc"'), true],
-])('follows what the system asks for, with %s', (_what, prepare, isDue) => {
-  prepare();
-  expect(reboots(optional)).toBe(isDue);
+it('fails with the messages of kubectl and the kubelet', () => {
+  const { exitCode, said } = awaitKubelet();
+  expect([exitCode, ...said.slice(-3)]).toEqual([1, 'connection refused', 'E0102 etcd does not start', 'the last wait was for an API server to answer']);
 });

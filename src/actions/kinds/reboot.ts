@@ -7,6 +7,7 @@ import { nameRanges } from '../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { TELL } from './node-pods-shell.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -45,24 +46,37 @@ export interface KubeletBackAction {
 }
 
 const READY_SECONDS = 300;
-const STATUS = 'jsonpath={.status.nodeInfo.bootID} {.status.conditions[?(@.type=="Ready")].status}';
+const ready = (field: string): string => `{.status.conditions[?(@.type=="Ready")].${field}}`;
+const STATUS = `jsonpath={.status.nodeInfo.bootID} ${ready('status')} ${ready('message')}`;
+
+/** Uses the kubelet's own credentials, because a worker has no others. After the reboot of the only control plane, most of the time passes before its API server answers. */
+function backShell(node: string): string {
+  const get = command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS);
+  return `${TELL}
+is_back() {
+  boot=$(cat ${BOOT_ID})
+  seen=$(command ${get} 2> "$KW_IN/errors") || seen=
+  case $seen in
+    "$boot True"*) return 0 ;;
+    "$boot "*) why="the kubelet to be Ready: $(printf '%s\\n' "\${seen#* * }" | head -n 1 | cut -c 1-200)" ;;
+    '') why='an API server to answer' ;;
+    *) why='the kubelet to report this boot' ;;
+  esac
+  unit=$(systemctl is-active kubelet.service) || why="kubelet.service, which is $unit"
+  tell "$why"; return 1
+}
+kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {
+  { tail -n 1 "$KW_IN/errors"; journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
+  printf 'the last wait was for %s\\n' "$why"; exit 1
+}`;
+}
 
 export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   words: ({ node }) => `wait until the kubelet of this boot reports ${node} as Ready`,
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
   probes: () => [],
   lasts: () => ({ mostSeconds: READY_SECONDS }),
-  script: ({ node }) => ({
-    shell: [
-      // With the kubelet's own credentials, because a worker has no others.
-      `ask() { command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS)} 2> /dev/null; }`,
-      `is_back() { [ "$(ask)" = "$(cat ${BOOT_ID}) True" ]; }`,
-      `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {`,
-      `  printf 'this boot has the ID %s. Boot ID and readiness in the Node object: %s\\n' "$(cat ${BOOT_ID})" "$(ask || echo 'the API does not answer')"; exit 1`,
-      '}',
-    ].join('\n'),
-    inputs: [],
-  }),
+  script: ({ node }) => ({ shell: backShell(node), inputs: [] }),
 };
 
 /** Writes or removes `REBOOT_ANNOTATION`. One script does it for all nodes, so a killed run leaves all of them or none. */

@@ -1,18 +1,20 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { NodeFact } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
+import { clusterKey } from '../../facts/keys.ts';
 import type { OsUpdates } from '../../facts/machine/os-updates.ts';
 import { REBOOT_ANNOTATION, needsReboot } from '../../facts/machine/reboot-state.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
+import { spreadWorkloads } from '../../parts/lists-of.ts';
 import { checkQuorum } from '../board/check-quorum.ts';
 import type { ExpectedMember } from '../board/check-quorum.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import type { RefusedStep } from '../board/draft-board.ts';
 import type { StepHandle } from '../board/step-handle.ts';
-import { CONTROL_PLANES, means } from '../board/step-types.ts';
+import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { hostIdOfNode, isControlPlane, servingNodes } from '../deploy/planning.ts';
@@ -59,6 +61,7 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
   const work = new Map(nodes.flatMap((seen) => workOf(seen, input).map((own) => [seen.context.node.name as string, own] as const)));
   const turns = new Turns(board, { controlPlanes: servingNodes(members.filter(isControlPlane)) });
   turns.waitFor(...nodes.flatMap(({ context }) => download(board, context, work.get(context.node.name))));
+  const addons = board.read(undefined, spreadAddonsKey) ?? [];
   const isNoted = reboots === 'always' && nodes.length > 0;
   const noted = nodes.map(({ context, host, earlierBootId }) => ({ node: context.node.name, bootId: earlierBootId ?? host.platform.bootId }));
   if (isNoted && work.size > 0) turns.addMeans({ id: 'cluster/begin-reboots', title: 'record the request', on: ANY, actions: [means({ kind: 'reboots-noted', nodes: noted })] });
@@ -77,6 +80,7 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
   );
   const ended = noted.map(({ node }) => ({ node }));
   if (isNoted) turns.addMeans({ id: 'cluster/end-reboots', title: 'close the request', on: ANY, actions: [means({ kind: 'reboots-noted', nodes: ended })] });
+  awaitAddons(turns, addons);
   const notes: QuorumNotes = { refused: [], risks: [] };
   checkQuorum(board.steps(), expectedMembers(snapshot, work), notes);
   const rebooted = nodes.filter(hasRebooted).map(({ context }) => context.node.name);
@@ -84,6 +88,21 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
 }
 
 const ANY = { anyOf: CONTROL_PLANES } as const;
+
+const ADDON_SECONDS = 180;
+
+/** A node that stays cordoned may leave a replica without a place. */
+const spreadAddonsKey = clusterKey(
+  'add-ons whose replicas can all come back',
+  ({ nodes, workloads }) => (Object.values(nodes).some(({ isCordoned }) => isCordoned === true) ? [] : spreadWorkloads().filter((name) => workloads[name]?.isRolledOut === true)),
+  (names) => names.join(' ') || 'none',
+);
+
+/** With two nodes, the second replicas start only after the last uncordon. The checks after the run would report them. */
+function awaitAddons(turns: Turns, addons: readonly string[]): void {
+  const actions = addons.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ADDON_SECONDS }));
+  turns.add({ id: 'cluster/addons-back', title: 'wait for the add-ons', on: ANY, actions });
+}
 
 interface SeenNode {
   readonly context: NodeContext;
