@@ -1,9 +1,8 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, deadFlag, fileFlag, sourceFlag, statsFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
 import type { ApplyFlags } from './apply.ts';
-import { parseConsent } from '../../app/consents/consent-words.ts';
-import { proposeCheckCodes } from '../completion/proposals.ts';
+import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 
 export const applyCommand = buildCommand<ApplyFlags, []>({
@@ -16,14 +15,8 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...commonFlags,
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
       allow: {
-        kind: 'parsed',
-        parse: parseConsent,
-        proposeCompletions: proposeCheckCodes,
-        optional: true,
-        variadic: ',',
-        placeholder: 'CODE[=NODE]',
-        brief:
-          'continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss',
+        ...allowFlag.allow,
+        brief: `${allowFlag.allow.brief}; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss`,
       },
       plan: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'carry out only what this reviewed plan contains; plan -o json writes it' },
       ...deadFlag,
@@ -31,9 +24,9 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...takeOverFlag,
       ...statsFlag,
       ...verifyFlag,
-      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
+      ...yesFlag,
     },
-    aliases: { ...fileAliases, y: 'yes' },
+    aliases: yesAliases,
   },
   docs: describeCommand({
     brief: 'create the cluster, or change it to match the cluster file',

@@ -2,12 +2,12 @@ import { buildRouteMap } from '@stricli/core';
 import { buildCommand } from '../help/build-command.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
+import { commonFlags, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
-import { parseConsent } from '../../app/consents/consent-words.ts';
+import { allowFlag, yesAliases as aliases, yesFlag } from '../flags/consent-flags.ts';
 import type { Placed } from '../flags/parse-placed.ts';
 import { parsePlaced } from '../flags/parse-placed.ts';
-import { proposeCheckCodes, proposeNodeNames } from '../completion/proposals.ts';
+import { nodeParameter } from '../flags/node-parameter.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { maintenanceRoutes } from '../maintenance/maintenance-commands.ts';
 
@@ -16,22 +16,12 @@ const applyFlags = {
   ...sourceFlag,
   ...sudoFlags,
   ...commonFlags,
-  allow: {
-    kind: 'parsed',
-    parse: parseConsent,
-    proposeCompletions: proposeCheckCodes,
-    optional: true,
-    variadic: ',',
-    placeholder: 'CODE[=NODE]',
-    brief: 'continue despite this warning, for all nodes or for one',
-  },
+  ...allowFlag,
   ...takeOverFlag,
   ...statsFlag,
   ...verifyFlag,
-  yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
+  ...yesFlag,
 } as const;
-
-const aliases = { ...fileAliases, y: 'yes' } as const;
 
 const LIKE_APPLY =
   'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. If you decline, or if kubewright rejects the plan, the file stays as it is.';
@@ -65,7 +55,7 @@ const remove = buildCommand<RemoveFlags, string[]>({
   parameters: {
     flags: { dead: { kind: 'boolean', optional: true, withNegated: false, brief: 'remove the nodes without their machines, which will not come back' }, ...applyFlags },
     aliases,
-    positional: { kind: 'array', parameter: { parse: String, proposeCompletions: proposeNodeNames, placeholder: 'NODE', brief: 'node in the cluster file' }, minimum: 1 },
+    positional: { kind: 'array', parameter: nodeParameter, minimum: 1 },
   },
   docs: describeCommand({
     brief: 'remove nodes from the cluster file and from the cluster',
@@ -103,7 +93,7 @@ const replace = buildCommand<ReplaceFlags, [string]>({
       ...applyFlags,
     },
     aliases,
-    positional: { kind: 'tuple', parameters: [{ parse: String, proposeCompletions: proposeNodeNames, placeholder: 'NODE', brief: 'node in the cluster file' }] },
+    positional: { kind: 'tuple', parameters: [nodeParameter] },
   },
   docs: describeCommand({
     brief: 'replace the machine of a node',

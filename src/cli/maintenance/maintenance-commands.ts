@@ -1,8 +1,8 @@
 import { buildRouteMap } from '@stricli/core';
-import { parseConsent } from '../../app/consents/consent-words.ts';
-import { proposeCheckCodes, proposeNodeNames } from '../completion/proposals.ts';
 import type { CliContext } from '../context.ts';
-import { fileAliases, verifyFlag } from '../flags/flags.ts';
+import { allowFlag, yesAliases as aliases } from '../flags/consent-flags.ts';
+import { verifyFlag } from '../flags/flags.ts';
+import { nodeParameter } from '../flags/node-parameter.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { carryOutFlags } from '../run/carry-out-command.ts';
@@ -20,18 +20,6 @@ const choiceFlags = {
   all: { kind: 'boolean', optional: true, withNegated: false, brief: 'all nodes' },
 } as const;
 
-const allowFlag = {
-  allow: {
-    kind: 'parsed',
-    parse: parseConsent,
-    proposeCompletions: proposeCheckCodes,
-    optional: true,
-    variadic: ',',
-    placeholder: 'CODE[=NODE]',
-    brief: 'continue despite this warning, for all nodes or for one',
-  },
-} as const;
-
 const rebootFlags = {
   timeout: { kind: 'parsed', parse: parseMinutes, default: '15', placeholder: 'MINUTES', brief: 'time for a machine to come back from its reboot' },
   ...allowFlag,
@@ -39,8 +27,7 @@ const rebootFlags = {
   ...carryOutFlags,
 } as const;
 
-const aliases = { ...fileAliases, y: 'yes' } as const;
-const positional = { kind: 'array', parameter: { parse: String, proposeCompletions: proposeNodeNames, placeholder: 'NODE', brief: 'node in the cluster file' } } as const;
+const positional = { kind: 'array', parameter: nodeParameter } as const;
 
 const IN_TURNS =
   'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';

@@ -6,6 +6,7 @@ import type { SettleContext } from '../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import { renderPlan } from '../../render/plan.ts';
 import type { CliContext } from '../context.ts';
+import { yesFlag } from '../flags/consent-flags.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import { commonFlags, fileFlag, fileWords, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
@@ -26,7 +27,7 @@ export const carryOutFlags = {
   dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
   ...takeOverFlag,
   ...statsFlag,
-  yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },
+  ...yesFlag,
 } as const;
 
 /** A command that plans one kind of change and carries it out. */
