@@ -10,7 +10,7 @@ import { Run } from './run.ts';
 import type { RunResult } from './run-result.ts';
 import { nextMoves } from './scheduler.ts';
 import { secretSlots } from './secret-slots.ts';
-import type { StopSignals } from './stop.ts';
+import { stopSignals } from './stop.ts';
 
 export interface RunOptions<A, G> {
   /** First request to stop. Running steps finish, and only steps that clean up still start. */
@@ -53,7 +53,7 @@ export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G
     outputs.provide(slot, bytes);
   }
   try {
-    const stop: StopSignals = { signal: options.signal, hardSignal: options.hardSignal ?? new AbortController().signal, lost: lock.lost };
+    const stop = stopSignals(options, lock.lost);
     const shared = { ports, fence: lock.fence, stop, outputs, redactor, emit, clock, gateEveryMs: options.gateEveryMs, deadlineMs: options.deadlineMs };
     const run = new Run(plan.steps, { ...shared, isSecret, parallel: options.limits.parallel, moves });
     return await run.toEnd();

@@ -12,6 +12,13 @@ export interface StopSignals {
   readonly lost: AbortSignal;
 }
 
+export function stopSignals(given: { readonly signal: AbortSignal; readonly hardSignal?: AbortSignal }, lost: AbortSignal): StopSignals {
+  const { signal, hardSignal = new AbortController().signal } = given;
+  // Each running step and each transfer listens to it.
+  setMaxListeners(0, hardSignal);
+  return { signal, hardSignal, lost };
+}
+
 export function stageOf(stop: StopSignals): Stage {
   if (stop.hardSignal.aborted || stop.lost.aborted) return 'halted';
   return stop.signal.aborted ? 'stopping' : 'running';
