@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { stringify } from 'yaml';
 import { diagnosisSchema } from '../../contract/diagnosis.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { evidenceScript } from '../../facts/diagnosis/evidence-script.ts';
@@ -40,10 +41,10 @@ afterEach(() => {
 });
 
 /** Machines without an API. w-2 is off, and the others answer with a log and with a file that nobody has asked for. */
-async function request(): Promise<DiagnoseRequest> {
+async function request(logged = `pull failed with ${PASSWORD}\u001B[2J\n`): Promise<DiagnoseRequest> {
   const loaded = await readClusterFile(join(folder, 'cluster.yaml'));
   const world = new SimWorld(loaded.cluster, new VirtualClock());
-  const log = Buffer.from(`pull failed with ${PASSWORD}\u001B[2J\n`).toString('base64');
+  const log = Buffer.from(logged).toString('base64');
   const answer = JSON.stringify({ logs_kubelet_log: log, 'logs_kubelet_log.exit': 0, '../../own': log, '../../own.exit': 0 });
   const scripts = [evidenceScript(true), evidenceScript(false)];
   world.disguise = (host) => ({ ...host, read: (script, options) => host.read(script, options).then((said) => (scripts.includes(script) ? answer : said)) });
@@ -62,6 +63,21 @@ it('writes what it can get, without an API and with a node that is off', async (
   const files = readdirSync(unpacked, { recursive: true, encoding: 'utf8' }).filter((name) => name.includes('.'));
   expect(files.sort()).toEqual(['about.json', 'certificates.json', 'cluster.yaml', 'nodes/cp-1/logs/kubelet.log', 'nodes/w-1/logs/kubelet.log', 'status.json']);
   expect(readFileSync(join(unpacked, 'nodes/w-1/logs/kubelet.log'), 'utf8')).toBe('pull failed with [redacted]\\u001b[2J\n');
+});
+
+it.each([
+  ['YAML', (value: object): string => stringify(value)],
+  ['JSON', (value: object): string => JSON.stringify(value)],
+])('removes the URL of a webhook whose kubeconfig is %s', async (_form, encode) => {
+  const server = 'https://hooks.example.com/audit/plain-words';
+  const contexts = [{ name: 'hook', context: { cluster: 'hook' } }];
+  const kubeconfig = { apiVersion: 'v1', kind: 'Config', clusters: [{ name: 'hook', cluster: { server } }], contexts, 'current-context': 'hook' };
+  writeFileSync(join(folder, 'hook.conf'), encode(kubeconfig), { mode: 0o600 });
+  writeFileSync(join(folder, 'cluster.yaml'), `${FILE}  controlPlane: { files: { auditWebhook: hook.conf } }\n`);
+  const { path } = await diagnose(await request(`Post "${server}?timeout=30s": connection refused\n`));
+  const texts = execFileSync('tar', ['-xzOf', path], { encoding: 'utf8' });
+  expect(texts).toMatch(/Post "\[redacted\].*connection refused/);
+  expect(texts).not.toContain('plain-words');
 });
 
 it.each([
