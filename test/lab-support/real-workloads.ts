@@ -1,6 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { HOSTNAME, pinnedTo } from '../../src/facts/workloads/testing/api-objects.ts';
+import { fieldLines } from '../../src/shell/kubectl.ts';
 import { pollUntil } from '../../src/util/poll.ts';
+import { linesOf } from './on-machine.ts';
 import { kubectl, tryKubectl } from './operator-kubectl.ts';
 import type { OperatorKubectl } from './operator-kubectl.ts';
 
@@ -44,7 +46,7 @@ export async function startWorkloads(operator: OperatorKubectl, image: string): 
   for (const workload of ['statefulset/db', 'deployment/primary', 'deployment/held']) await kubectl(operator, 'rollout', 'status', workload, '--timeout=180s');
 }
 
-const POD_LINE = 'jsonpath={range .items[*]}{.metadata.labels.app} {.spec.nodeName} {.status.conditions[?(@.type=="Ready")].status} {.metadata.deletionTimestamp}{"\\n"}{end}';
+const FIELDS = ['.spec.unschedulable', '.metadata.name', '.metadata.labels.app', '.spec.nodeName', '.status.conditions[?(@.type=="Ready")].status', '.metadata.deletionTimestamp'];
 
 /**
  * Stands for an operator: it deletes the budget of `primary` while that pod is on a cordoned node, and creates it again afterwards. It also looks at the other budgets.
@@ -54,14 +56,15 @@ export function watchWorkloads(operator: OperatorKubectl): () => Promise<{ reado
   const violations: string[] = [];
   let [lifted, isLifted, isOver] = [0, false, false];
   const look = async (): Promise<true | undefined> => {
-    const pods = await tryKubectl(operator, 'get', 'pods', '--all-namespaces', '-o', POD_LINE);
-    const cordoned = await tryKubectl(operator, 'get', 'nodes', '--field-selector', 'spec.unschedulable=true', '-o', 'jsonpath={.items[*].metadata.name}');
+    // One kubectl for both lists, because the client shares the processors with it.
+    const { exitCode, stdout } = await tryKubectl(operator, 'get', 'pods,nodes', '--all-namespaces', '--request-timeout=10s', '-o', fieldLines(...FIELDS));
     // The API server restarts now and then.
-    if (pods.exitCode !== 0 || cordoned.exitCode !== 0) return isOver || undefined;
-    const serving = pods.stdout.split('\n').flatMap((line) => (line.endsWith(' True ') ? [line.split(' ')] : []));
-    for (const app of ['db', 'web']) if (!serving.some(([label]) => label === app)) violations.push(`${new Date().toISOString()} ${app}`);
-    const node = serving.find(([label]) => label === 'primary')?.[1];
-    const mustMove = node !== undefined && cordoned.stdout.split(' ').includes(node);
+    if (exitCode !== 0) return isOver || undefined;
+    const rows = linesOf(stdout).map((line) => line.split('|'));
+    const nodeOf = (app: string): string | undefined => rows.find(([, , label, , ready, deleted]) => label === app && ready === 'True' && deleted === '')?.[3];
+    for (const app of ['db', 'web']) if (nodeOf(app) === undefined) violations.push(`${new Date().toISOString()} ${app}`);
+    const node = nodeOf('primary');
+    const mustMove = rows.some(([isCordoned, name]) => isCordoned === 'true' && name === node);
     if (mustMove && !isLifted && (await tryKubectl(operator, 'delete', 'pdb', 'primary', '--ignore-not-found')).exitCode === 0) [isLifted, lifted] = [true, lifted + 1];
     else if (node !== undefined && !mustMove && isLifted)
       isLifted = await apply(operator, budget('primary')).then(
