@@ -40,7 +40,7 @@ function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, l
 }
 
 /**
- * Whoever changes or removes an applied field takes it from its manager. An object is therefore as applied while the manager owns the same fields. The exception is
+ * A manager loses a field if another client changes or removes it. So an object is unchanged while its manager owns the same fields. The exception is
  * `stringData` of Secrets, which the API server stores as `data`. Jobs may delete themselves.
  */
 function hasChanged(addon: string, then: ListedObject, now: ListedObject | undefined): boolean {

@@ -19,8 +19,8 @@ export const undoMachineProbes: readonly ProbeRequest[] = [{ probe: 'ledger' }, 
 const OWN_TREE = '/usr/local/lib/kubewright';
 
 /**
- * What the adoption has changed. The ledger also has what the running cluster changes by itself, such as its directories and its network, and that stays. So
- * does the API server's certificate, because its old key is gone. The manifests have steps of their own.
+ * The items of the ledger that the adoption has changed. Changes by the running cluster stay, such as its directories and its network. The API server's
+ * certificate stays too, because its old key is gone. The manifests have their own steps.
  */
 function changedItems(ledger: LedgerFacts): readonly LedgerItem[] {
   const isKept = ({ path }: LedgerItem): boolean => path === `${PKI_DIR}/apiserver.crt` || path.startsWith(`${MANIFESTS_DIR}/`);

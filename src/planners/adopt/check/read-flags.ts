@@ -93,7 +93,7 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
   return Object.fromEntries(placed.map(([name, all]) => [name, all.length === 1 ? all[0] : all]));
 }
 
-/** kubeadm writes the manifests again at each upgrade. So they may have nothing but flags and the volumes for those. */
+/** Each upgrade replaces the manifests. Only flags and their volumes survive that, so a manifest must have no other changes. */
 function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Notes): void {
   if (component === 'etcd' && hasEtcdUnit(node)) return;
   const program = CONTROL_PLANE_PROGRAMS[component];
