@@ -47,22 +47,22 @@ export interface UnitMaking {
  */
 export function buildUnits(release: Release): readonly BuildUnit[] {
   const kubernetes = modules.kubernetesModule(release);
-  const goUnit = goUnitsWith(release.goToolchain);
+  const [ownUnit, goUnit] = [goUnitsWith(release.goToolchain), goUnitsWith(release.componentsToolchain)];
   return [
-    goUnit('go-kubernetes', kubernetes, ['kubeadm', 'kubelet', 'kubectl']),
+    ownUnit('go-kubernetes', kubernetes, ['kubeadm', 'kubelet', 'kubectl']),
     goUnit('go-containerd', modules.containerdModule(release)),
     goUnit('go-runc', modules.runcModule(release), ['runc'], ['go', 'gcc', 'libc', 'pkg-config', 'libseccomp']),
     goUnit('go-cni-plugins', modules.cniPluginsModule(release)),
     goUnit('go-crictl', modules.crictlModule(release)),
     pauseUnit,
-    goUnit('go-kubernetes', kubernetes, ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-log-runner']),
-    goUnit('go-etcd', modules.etcdModule(release)),
+    ownUnit('go-kubernetes', kubernetes, ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-log-runner']),
+    ownUnit('go-etcd', modules.etcdModule(release)),
     archiveUnit('images-control-plane', release),
     imageBaseUnit,
-    goUnit('go-kubernetes', kubernetes, ['kube-proxy', 'agnhost']),
+    ownUnit('go-kubernetes', kubernetes, ['kube-proxy', 'agnhost']),
     goUnit('go-flannel', modules.flannelModule(release), ['flanneld'], ['go', 'gcc', 'libc']),
     goUnit('go-flannel-cni-plugin', modules.flannelCniModule(release)),
-    goUnit('go-coredns', modules.corednsModule(release)),
+    ownUnit('go-coredns', modules.corednsModule(release)),
     goUnit('go-metrics-server', modules.metricsServerModule(release)),
     archiveUnit('images-node', release),
     ipsetLayerUnit,

@@ -96,12 +96,27 @@ describe('buildUnits', () => {
 
   it('names the toolchain in what it makes: another one makes other digests', () => {
     const idsWith = (goToolchain: string) => {
-      const graph = buildGraph({ ...known, goToolchain }, '/cache');
+      const graph = buildGraph({ ...known, goToolchain, componentsToolchain: goToolchain }, '/cache');
       return allArtifacts.map(graph.entryId);
     };
     const [ids, others] = [idsWith('1.26.8'), idsWith('1.26.9')];
     const same = ids.filter((id) => others.includes(id)).map((id) => id.replace(/-.*/, ''));
     expect(same).toEqual(['pause', 'image', 'image', 'host']);
+  });
+
+  it('keeps the shared components if a minor version has another toolchain', () => {
+    const [graph, other] = [buildGraph(known, '/cache'), buildGraph({ ...known, goToolchain: '1.27.0' }, '/cache')];
+    const changed = allArtifacts.filter((name) => graph.entryId(name) !== other.entryId(name));
+    expect(changed.filter((name) => !/^kube(adm|let|ctl|-(?!router))/.test(name))).toEqual([
+      'etcd',
+      'etcdctl',
+      'etcdutl',
+      'coredns',
+      'agnhost',
+      'images-control-plane',
+      'images-node',
+    ]);
+    expect(changed).toContain('kubelet');
   });
 
   it('makes inputs before what is made from them', () => {

@@ -3,7 +3,7 @@ import { speaksOfOneMachine } from '../model/flag-help.ts';
 import { classifyField, listedFields, listedFlags } from '../model/flag-table.ts';
 import type { ClassifiedComponent, ConfigurationKind } from '../model/flag-table.ts';
 import { mergedSettings } from '../model/known-settings.ts';
-import { defaultVersion, findRelease, knownVersions, minorOf, minors, presumedRelease, release, releases } from './catalogue.ts';
+import { defaultVersion, everyRelease, findRelease, knownVersions, minorOf, minors, presumedRelease, release, releases } from './catalogue.ts';
 
 describe.each(knownVersions())('release %s', (version) => {
   const found = release(version);
@@ -45,7 +45,7 @@ it.each([
 });
 
 describe('the flag table and the releases', () => {
-  const known = mergedSettings(releases.map(({ settings }) => settings));
+  const known = mergedSettings(everyRelease.map(({ settings }) => settings));
 
   it.each(Object.keys(known.flags) as readonly ClassifiedComponent[])('lists no flag of %s that no release has', (component) => {
     expect(listedFlags(component).filter((flag) => !known.flags[component].includes(flag))).toEqual([]);
@@ -67,14 +67,15 @@ it('deploys by default a release that it has', () => expect(releases.map(({ kube
 it('does not guess for a version it does not have', () => expect(findRelease('1.36.4')).toBeUndefined());
 
 it('knows a release of each minor version without asking', () => {
-  expect([...new Set(releases.map(({ minor }) => minor))]).toEqual(minors.map(({ minor }) => minor));
+  expect([...new Set(everyRelease.map(({ minor }) => minor))]).toEqual(minors.map(({ minor }) => minor));
 });
 
 it.each([
   ['1.36.0', '1.36'],
   ['1.37.123', '1.37'],
   ['1.3.60', undefined],
-  ['1.34.12', undefined],
+  ['1.31.14', '1.31'],
+  ['1.30.12', undefined],
   ['1.36.3-rc.0', undefined],
   ['1.36.x', undefined],
 ])('puts %s into the minor version %s', (version, minor) => expect(minorOf(version)?.minor).toBe(minor));

@@ -2,15 +2,16 @@ import { isRelease } from '../model/kubernetes-version.ts';
 import { kubernetes135 } from './kubernetes-1.35.ts';
 import { kubernetes136 } from './kubernetes-1.36.ts';
 import { kubernetes137 } from './kubernetes-1.37.ts';
+import { olderMinors } from './older-minors.ts';
 import { releaseOf } from './release-of.ts';
 import type { KubeadmTags, Minor, Release } from './release.ts';
 
 /** All supported minor versions, newest last. */
-export const minors: readonly Minor[] = [kubernetes135, kubernetes136, kubernetes137];
+export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137];
 
 /**
  * Releases that kubewright knows without asking their kubeadm: those that its tests use. `test/artifacts` compares the tags with what kubeadm prints. Newest last, and at least one
- * of each minor version.
+ * of each minor version for new clusters.
  */
 const recorded = {
   '1.35.12': { etcd: '3.6.6-0', coredns: 'v1.13.1', pause: '3.10.1' },
@@ -18,14 +19,27 @@ const recorded = {
   '1.37.2': { etcd: '3.7.0-0', coredns: 'v1.14.6', pause: '3.10.2' },
 } as const satisfies Readonly<Record<string, KubeadmTags>>;
 
-/** A Kubernetes version in the catalogue. */
+/** The same for the minor versions that are only for adoption. */
+const recordedOlder: Readonly<Record<string, KubeadmTags>> = {
+  '1.31.4': { etcd: '3.5.15-0', coredns: 'v1.11.3', pause: '3.10' },
+  '1.32.3': { etcd: '3.5.16-0', coredns: 'v1.11.3', pause: '3.10' },
+  '1.33.4': { etcd: '3.5.21-0', coredns: 'v1.12.0', pause: '3.10' },
+  '1.34.3': { etcd: '3.6.5-0', coredns: 'v1.12.1', pause: '3.10.1' },
+};
+
+/** A Kubernetes version in the catalogue, for new clusters. */
 export type KnownVersion = keyof typeof recorded;
 
 /** The release that `make test` builds and deploys (docs/design/artifacts.md, "Releases"). Labs use it. */
 export const defaultVersion = '1.36.3' satisfies KnownVersion;
 
-/** All releases of the catalogue, newest last. */
-export const releases: readonly Release[] = Object.entries(recorded).flatMap(([version, tags]) => patchRelease(version, tags) ?? []);
+const releasesOf = (all: Readonly<Record<string, KubeadmTags>>): readonly Release[] => Object.entries(all).flatMap(([version, tags]) => patchRelease(version, tags) ?? []);
+
+/** The releases of the catalogue for new clusters, newest last. */
+export const releases: readonly Release[] = releasesOf(recorded);
+
+/** Also those that are only for adoption. */
+export const everyRelease: readonly Release[] = [...releasesOf(recordedOlder), ...releases];
 
 /** The release of a version in the catalogue. */
 export function release(version: KnownVersion): Release {
@@ -36,10 +50,10 @@ export function release(version: KnownVersion): Release {
 
 /** The release of any version that a user may write. Undefined if the catalogue does not have exactly that version. */
 export function findRelease(version: string): Release | undefined {
-  return releases.find((candidate) => candidate.kubernetes === version);
+  return everyRelease.find((candidate) => candidate.kubernetes === version);
 }
 
-/** All Kubernetes versions of the catalogue, newest last. */
+/** The Kubernetes versions of the catalogue for new clusters, newest last. */
 export function knownVersions(): readonly KnownVersion[] {
   return Object.keys(recorded) as KnownVersion[];
 }
@@ -47,6 +61,12 @@ export function knownVersions(): readonly KnownVersion[] {
 /** The supported minor version to which a patch release belongs. Undefined for others and for pre-releases. */
 export function minorOf(version: string): Minor | undefined {
   return isRelease(version) ? minors.find(({ minor }) => version.startsWith(`${minor}.`)) : undefined;
+}
+
+/** Whether kubewright creates clusters with this release. */
+export function isForNewClusters(version: string): boolean {
+  const minor = minorOf(version);
+  return minor !== undefined && minor.isOnlyForAdoption !== true;
 }
 
 /** Any patch release of a supported minor version, with the tags that its kubeadm names. */
@@ -61,6 +81,6 @@ export function patchRelease(version: string, tags: KubeadmTags): Release | unde
  */
 export function presumedRelease(version: string): Release | undefined {
   const minor = minorOf(version);
-  const known = releases.findLast((each) => each.minor === minor?.minor);
+  const known = everyRelease.findLast((each) => each.minor === minor?.minor);
   return minor && known && releaseOf(minor, version, known.tags);
 }

@@ -1,7 +1,7 @@
 import { constant } from '../model/scope.ts';
 
-/** The Go toolchain that builds all programs. */
-export const goToolchain = '1.26.8';
+/** The Go toolchain that builds the components below. Each minor version of Kubernetes names its own. */
+export const componentsToolchain = '1.26.8';
 
 /**
  * Components that kubewright chooses. They are the same for all releases of Kubernetes, so these releases share the programs, in the cache and on nodes. flannel has the version in

@@ -1,6 +1,7 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import { constant, text } from '../model/scope.ts';
-import { componentImages, components, goToolchain } from './components.ts';
+import type { ClusterScoped } from '../model/scope.ts';
+import { componentImages, components, componentsToolchain } from './components.ts';
 import type { KubeadmComponent, KubeadmTags, Minor, Release } from './release.ts';
 
 /** `v1.14.2` and `3.6.8-0`: the number after the dash counts builds of an image. */
@@ -18,8 +19,11 @@ export function isTag(tag: unknown): tag is string {
   return typeof tag === 'string' && TAG.test(tag);
 }
 
+/** `3.6.8-0` for `registry.k8s.io/etcd:3.6.8-0`. */
+export const tagOf = (image: ClusterScoped<string>): ClusterScoped<string> => clusterScoped(image.slice(image.lastIndexOf(':') + 1));
+
 /** A patch release of a minor version. `tags` are those that its own kubeadm names, or that were recorded from it. */
-export function releaseOf({ minor, agnhost, settings }: Minor, kubernetes: string, tags: KubeadmTags): Release {
+export function releaseOf({ minor, goToolchain, agnhost, settings, etcdBridge }: Minor, kubernetes: string, tags: KubeadmTags): Release {
   const versionOf = (component: KubeadmComponent): string => TAG.exec(tags[component])?.[1] ?? tags[component];
   const own = clusterScoped(`v${kubernetes}`);
   const named = (component: KubeadmComponent) => text`${kubeadmRepositories[component]}:${clusterScoped(tags[component])}`;
@@ -27,7 +31,16 @@ export function releaseOf({ minor, agnhost, settings }: Minor, kubernetes: strin
     kubernetes: clusterScoped(kubernetes),
     minor,
     goToolchain,
-    versions: { kubernetes, etcd: versionOf('etcd'), coredns: versionOf('coredns'), pause: versionOf('pause'), ...components, agnhost },
+    componentsToolchain,
+    versions: {
+      kubernetes,
+      etcd: versionOf('etcd'),
+      coredns: versionOf('coredns'),
+      pause: versionOf('pause'),
+      ...components,
+      ...(etcdBridge && { 'etcd-bridge': etcdBridge.version }),
+      agnhost,
+    },
     images: {
       'kube-apiserver': text`registry.k8s.io/kube-apiserver:${own}`,
       'kube-controller-manager': text`registry.k8s.io/kube-controller-manager:${own}`,
@@ -37,6 +50,7 @@ export function releaseOf({ minor, agnhost, settings }: Minor, kubernetes: strin
       coredns: named('coredns'),
       pause: named('pause'),
       ...componentImages,
+      ...(etcdBridge && { 'etcd-bridge': etcdBridge.image }),
       agnhost: text`registry.k8s.io/e2e-test-images/agnhost:${agnhost}`,
     },
     imageSet: 'assembled-2',

@@ -44,21 +44,27 @@ export type KubeadmTags = Readonly<Record<KubeadmComponent, string>>;
 export interface Minor {
   /** Such as `1.36`. */
   readonly minor: string;
+  /** The Go toolchain that builds Kubernetes, etcd and CoreDNS, without the leading `go`. It never changes, because another one builds programs with other digests. */
+  readonly goToolchain: string;
   /** The version in test/images/agnhost/VERSION, which patch releases do not change. */
   readonly agnhost: ClusterScoped<string>;
   /** Flags and fields that its programs accept. */
   readonly settings: KnownSettings;
+  /** Replaces the one among the components, where clusters have etcd 3.5. */
+  readonly etcdBridge?: { readonly version: string; readonly image: ClusterScoped<string> };
+  /** kubewright adopts and upgrades such clusters, but creates none. */
+  readonly isOnlyForAdoption?: boolean;
 }
 
 /** Who made the images: their publishers, or source `go`. The number counts the ways in which kubewright has assembled them. */
 export type ImageSet = 'published' | 'assembled-1' | 'assembled-2';
 
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
-export interface Release extends Pick<Minor, 'minor' | 'settings'> {
+export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain'> {
   /** Full version, such as `1.36.3`. */
   readonly kubernetes: ClusterScoped<string>;
-  /** The Go toolchain that builds its programs, without the leading `go`. It is the same for all users, because another toolchain builds programs with other digests. */
-  readonly goToolchain: string;
+  /** The Go toolchain that builds the components that all releases share. */
+  readonly componentsToolchain: string;
   readonly versions: Readonly<Record<Component, string>>;
   /** Full image names with tags, as manifests and the container runtime use them. */
   readonly images: Readonly<Record<ImageRole, ClusterScoped<string>>>;

@@ -43,6 +43,11 @@ export function imageVersion(image: string): string {
   return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? '';
 }
 
+/** The version of etcd in the manifest of a static pod. Undefined for other programs. */
+export function etcdVersionIn(program: (typeof CONTROL_PLANE_COMPONENTS)[number], manifest: string): string | undefined {
+  return program === 'etcd' ? imageVersion(imageIn(manifest)) : undefined;
+}
+
 /**
  * The image of a static pod of this host. Undefined if kubeadm will write the manifest. Empty if there is none, and after a planned step that changes only its settings.
  * In that case, the plan may contain an upgrade that changes nothing.

@@ -8,7 +8,7 @@ const NODE_ARGS = 'write it under each node: spec.nodes[].etcd.extraArgs';
 const PROBED_URL = 'http://127.0.0.1:2381';
 const ADDRESS = 'spec.nodes[].address';
 
-/** etcd 3.6 and 3.7. */
+/** etcd 3.5 to 3.7. */
 export const etcdFlags: FlagRules = {
   name: node('the name of this member. etcd would confuse two members with the same name', OWN, 'spec.nodes[].name'),
   'advertise-client-urls': node(
@@ -70,6 +70,16 @@ export const etcdFlags: FlagRules = {
     'experimental-peer-skip-client-san-verification',
   ]),
   ...each(managed('kubeadm, the checks and repairs expect the data of the member there'), ['data-dir', 'wal-dir']),
+  ...each(managed('it belongs to the API v2, which Kubernetes does not use and etcd 3.6 no longer has'), [
+    'enable-v2',
+    'experimental-enable-v2v3',
+    'proxy',
+    'proxy-dial-timeout',
+    'proxy-failure-wait',
+    'proxy-read-timeout',
+    'proxy-refresh-interval',
+    'proxy-write-timeout',
+  ]),
   'config-file': managed('etcd would ignore all other flags, including those of kubeadm'),
   'force-new-cluster': managed('it makes this member forget all others. It is a repair, not a setting'),
   'strict-reconfig-check': managed('it prevents member changes that would lose quorum'),

@@ -65,6 +65,7 @@ export const kubeletFlags: FlagRules = {
     'image-credential-provider-bin-dir',
     'image-credential-provider-config',
   ]),
+  ...each(cluster('the cloud of the cluster'), ['cloud-provider', 'cloud-config']),
   'storage-driver-host': cluster('a database outside of the cluster'),
   vmodule: cluster('its "file" is a pattern of source files'),
 };

@@ -15,6 +15,11 @@ export function compareVersions(a: string, b: string): number {
   return left[0] - right[0] || left[1] - right[1] || left[2] - right[2];
 }
 
+/** Whether a release is older than all releases of a minor version (`1.34`). False for other texts. */
+export function isBefore(version: string, minor: string): boolean {
+  return isRelease(version) && compareVersions(version, `${minor}.0`) < 0;
+}
+
 /** How many minor versions `a` is older than `b`. */
 export function minorsBetween(a: string, b: string): number {
   return (numbersOf(b)?.[1] ?? 0) - (numbersOf(a)?.[1] ?? 0);

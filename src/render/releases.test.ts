@@ -26,6 +26,7 @@ const status = {
     node('w-1', { kubelet: 'v1.36.3' }),
     node('w-2', { kubelet: 'v1.34.9' }),
     node('w-3', {}),
+    node('w-4', { kubelet: 'v1.30.9' }),
   ],
   unknown: [{ node: 'w-3', what: 'the machine', why: 'no route to host' }],
 } as unknown as StatusJson;
@@ -41,7 +42,8 @@ it('marks the newest releases, the unsupported ones, and what each node runs', a
     1.36.8      newest 1.36                                                  cp-1
     1.36.3                                                                   cp-1, w-1
     1.35.12     unsupported: it is older than the 3 newest minor versions
-    1.34.9      unsupported: kubewright does not support this minor version  w-2
+    1.34.9      unsupported: kubewright only adopts and upgrades it          w-2
+    1.30.9      unsupported: kubewright does not support this minor version  w-4
 
     could not be checked
       w-3: the machine: no route to host

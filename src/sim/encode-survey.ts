@@ -4,10 +4,14 @@ import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import { encodeCluster } from './encode-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
+import { etcdVersionIn } from '../facts/node-versions.ts';
 
 /** The command of the unit of etcd, one word a line. */
 export const ETCD_UNIT_COMMAND = '/etc/etcd.env';
-const SIM_ETCD_VERSION = '3.6.8';
+/** The version of that unit's program, unless it is 3.6.8. */
+export const ETCD_UNIT_VERSION = '/etc/etcd.version';
+
+const etcdVersionOn = (machine: SimMachine): string => etcdVersionIn('etcd', machine.text(manifestPath('etcd'))) || machine.text(ETCD_UNIT_VERSION) || '3.6.8';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const RUNC = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n";
@@ -26,7 +30,7 @@ export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
     runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
     defaults: `${RUNC}SystemdCgroup = false\n`,
     settings: `${RUNC}SystemdCgroup = true\n`,
-    ...(seen.state === 'known' && { dns: '10.96.0.3\n', plugin: '', status: status.replaceAll('"Status":{', `"Status":{"version":"${SIM_ETCD_VERSION}",`) }),
+    ...(seen.state === 'known' && { dns: '10.96.0.3\n', plugin: '', status: status.replaceAll('"Status":{', `"Status":{"version":"${etcdVersionOn(machine)}",`) }),
   };
   const answered = Object.entries(sections).flatMap(([name, text]) => [[name, base64(text)] as const, [`${name}.exit`, 0] as const]);
   return JSON.stringify({ ...ofCluster, ...Object.fromEntries(answered) });

@@ -1,4 +1,4 @@
-import { releases } from '../catalogue/catalogue.ts';
+import { minors } from '../catalogue/catalogue.ts';
 import { upgradeScript } from '../facts/upgrade/upgrade-script.ts';
 import { MEMBER_LIST_SCRIPT } from '../facts/upgrade/member-list.ts';
 import type { SimMember } from './sim-cluster.ts';
@@ -8,7 +8,7 @@ const text = (value: string): string => Buffer.from(value).toString('base64');
 /** Scripts that look at a node before or during an upgrade. */
 export const upgradeScripts: ReadonlySet<string> = new Set([
   MEMBER_LIST_SCRIPT,
-  ...releases.flatMap(({ minor }) => [upgradeScript('control-plane', minor), upgradeScript('worker', minor)]),
+  ...minors.flatMap(({ minor }) => [upgradeScript('control-plane', minor), upgradeScript('worker', minor)]),
 ]);
 
 export interface BeforeUpgrade {

@@ -51,7 +51,7 @@ export interface ClusterDocument {
   readonly apiServer?: { readonly certSANs?: readonly string[]; readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
   readonly controllerManager?: { readonly extraArgs?: readonly Arg[] };
   readonly scheduler?: { readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
-  readonly etcd?: { readonly local?: { readonly extraArgs?: readonly Arg[] } };
+  readonly etcd?: { readonly local?: { readonly extraArgs?: readonly Arg[]; readonly imageTag?: string } };
 }
 
 const parsed = new Map<string, unknown>();

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { ADMIN_CONF, KUBELET_CONFIG, KUBELET_FLAGS, KUBERNETES_DIR, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { imageVersion } from '../facts/node-versions.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../model/control-plane-components.ts';
@@ -65,8 +66,16 @@ function commandOf(component: ControlPlaneComponent, { own, document }: Source, 
   const extra = (component === 'etcd' ? document.etcd?.local : document[component])?.extraArgs ?? [];
   const { podSubnet = '', serviceSubnet = '', dnsDomain = '' } = document.networking ?? {};
   const source = { node: own.name, address: own.advertiseAddress ?? '', clusterName: document.clusterName ?? '', podCIDR: podSubnet, serviceCIDR: serviceSubnet, dnsDomain };
-  const defaults = [...kubeadmFlags(component, source), ...joining].filter(({ name }) => !extra.some((arg) => arg.name === name));
+  const defaults = [...kubeadmFlags(component, { ...source, etcdVersion: imageVersion(imageOf('etcd', document)) }), ...joining].filter(
+    ({ name }) => !extra.some((arg) => arg.name === name),
+  );
   return [CONTROL_PLANE_PROGRAMS[component], ...[...defaults, ...extra].map(({ name, value }) => `--${name}=${value}`)];
+}
+
+function imageOf(component: ControlPlaneComponent, { kubernetesVersion = '', etcd }: ClusterDocument): string {
+  const image = releaseNamed(kubernetesVersion).images[CONTROL_PLANE_PROGRAMS[component]];
+  const tag = component === 'etcd' ? etcd?.local?.imageTag : undefined;
+  return tag === undefined ? image : image.replace(/[^:]*$/, tag);
 }
 
 /** The data from which kubeadm makes a manifest. */
@@ -88,7 +97,7 @@ function writeManifest(
   { command, document }: { readonly command: readonly string[]; readonly document: ClusterDocument },
 ): void {
   const name = CONTROL_PLANE_PROGRAMS[component];
-  const image = releaseNamed(document.kubernetesVersion ?? '').images[name];
+  const image = imageOf(component, document);
   const volumes = component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
   machine.write(manifestPath(name), manifest({ command: [...command, ...patchesOf(machine, component)], image }, volumes));
 }

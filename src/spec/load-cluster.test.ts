@@ -248,13 +248,19 @@ describe('what programs take is that of the release', () => {
   ])('of %s: %s', (version, spec) => expect(problemsOf(version, spec)).toEqual([]));
 
   it.each([
-    ['1.37.2', OLD_FLAG, 'flag-unknown', 'kube-controller-manager of Kubernetes 1.37 has no flag --concurrent-service-syncs; that of 1.35, 1.36 has it', '7:53'],
+    [
+      '1.37.2',
+      OLD_FLAG,
+      'flag-unknown',
+      'kube-controller-manager of Kubernetes 1.37 has no flag --concurrent-service-syncs; that of 1.31, 1.32, 1.33, 1.34, 1.35, 1.36 has it',
+      '7:53',
+    ],
     ['1.36.3', NEW_FLAG, 'flag-unknown', 'kube-controller-manager of Kubernetes 1.36 has no flag --concurrent-disruption-syncs; that of 1.37 has it', '7:53'],
     ['1.36.3', NEW_FIELD, 'field-unknown', 'KubeletConfiguration of Kubernetes 1.36 has no field "defaultPodSysctls"; that of 1.37 has it', '7:24'],
   ])('and not of %s: %s', (version, spec, ...[code, message, place]) => expect(problemsOf(version, spec)).toEqual([{ code, message, place }]));
 
   it.each([OLD_FLAG, NEW_FLAG, NEW_FIELD])('of a release that is not known, all of any: %s', (spec) => {
-    expect(problemsOf('1.34.0', spec).map(({ code }) => code)).toEqual(['version-unknown']);
+    expect(problemsOf('1.30.0', spec).map(({ code }) => code)).toEqual(['version-unknown']);
   });
 });
 

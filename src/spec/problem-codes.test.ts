@@ -68,7 +68,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'address-duplicate': [nodes(controlPlane(1), '{ name: w-1, address: ¦10.0.0.11, role: worker }')],
 
   'version-invalid': [clusterText({ version: '¦v1.36' }), clusterText({ version: '¦latest' })],
-  'version-unknown': [clusterText({ version: '¦1.34.9' })],
+  'version-unknown': [clusterText({ version: '¦1.30.9' })],
 
   'addon-name-invalid': [addons('charts: { ¦Shop: { chart: ./shop } }')],
   'addon-name-taken': [addons('gateway: {}, manifests: { ¦traefik: { path: ./m } }')],

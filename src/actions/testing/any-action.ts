@@ -101,7 +101,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'etcd-certificates': fc.record({ authority: path, authorityKey: path, config: text }),
   'etcd-pod': fc.record({ node, image: word, config: content, health }),
   'etcd-unit': fc.record({ health }),
-  'kubelet-reporting': fc.record({ node }),
+  'kubelet-reporting': fc.record({ node, awaitsPods: fc.constant(true as const) }, { requiredKeys: ['node'] }),
   'admin-login': fc.record({ node }),
   'api-clients-restarted': fc.record({ workloads: fc.uniqueArray(workload, { minLength: 1 }), digest: word }),
   'node-reporting': fc.record({ node }),

@@ -24,6 +24,7 @@ import { judgePreflight } from '../deploy/preflight.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../refusals/refuse-foreign-cluster.ts';
+import { readinessPause } from './readiness-pause.ts';
 import { completeFile } from './complete-file.ts';
 import type { CompletedFile } from './complete-file.ts';
 import { lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
@@ -61,7 +62,7 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, snapshot, context, [])).report;
   const all: readonly FindingJson[] = [
     ...notes.findings().map(({ repair: _repair, ...finding }) => finding),
-    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found)]),
+    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
     ...(preflight?.findings ?? []),
     ...findings,
   ];

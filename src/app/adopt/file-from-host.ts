@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { minorOf } from '../../catalogue/catalogue.ts';
+import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { configurationOf } from '../../planners/adopt/check/read-cluster-settings.ts';
@@ -24,7 +24,7 @@ export async function fileFromHost(host: AuditHost, access: Omit<AuditAccess, 's
   const version = plainVersion(seen.value.version);
   if (minorOf(version) === undefined)
     throw new AppError('refused', `the cluster has Kubernetes ${version}, which kubewright does not support; nothing was changed`, {
-      hint: 'upgrade it with the tool that made it. kubewright versions lists the supported ones',
+      hint: `adopt takes ${minors.map(({ minor }) => minor).join(', ')}. Upgrade an older cluster with the tool that made it`,
     });
   const held = configurationOf({ facts: seen.value });
   const name = (held?.clusterName ?? '').toLowerCase().replaceAll(/[._]/g, '-');

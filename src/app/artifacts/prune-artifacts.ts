@@ -8,7 +8,7 @@ import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
 import { unpackedCopies } from '../../artifacts/unpack-bundled.ts';
 import { architectures } from '../../catalogue/architectures.ts';
 import { unfinishedDownloads } from '../../artifacts/upstream/unfinished-downloads.ts';
-import { patchRelease, releases } from '../../catalogue/catalogue.ts';
+import { everyRelease, patchRelease } from '../../catalogue/catalogue.ts';
 import type { ArtifactPruneJson } from '../../contract/artifact-prune.ts';
 import { artifactPruneJson } from '../../contract/artifact-prune.ts';
 import { rootfsInUse } from '../../lab/rootfs-in-use.ts';
@@ -21,7 +21,7 @@ const DAY_MS = 24 * 60 * 60_000;
 /** Cache entries that no release in the catalogue, no recently used release and no lab needs, unpacked bundles, unfinished downloads, and compressed copies of files that are not in the cache. */
 export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date = new Date()): Promise<readonly UnusedEntry[]> {
   const recent = (await rememberedReleases(root)).filter(({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS);
-  const used = [...releases, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
+  const used = [...everyRelease, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
   const graphs = used.flatMap((release) =>
     makerNames.flatMap((maker) =>
       Object.values(releasesFrom(maker, release)).flatMap((made) => architectures.map((architecture) => makerGraph(maker, made, { root, architecture }))),

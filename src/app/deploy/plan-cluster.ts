@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
-import { knownVersions } from '../../catalogue/catalogue.ts';
+import { everyRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
@@ -23,6 +23,7 @@ import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import { transferSize } from '../plans/transfer-size.ts';
 import { doubtLines } from '../refusals/refuse-disputed.ts';
+import { refuseOlderRelease } from '../refusals/refuse-older-release.ts';
 import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { sayWhatIsLeft } from '../run/run-journal.ts';
@@ -60,7 +61,7 @@ export function planWithArtifacts(loaded: LoadedCluster, madeFor: MadeFor, conte
     return sourceAtHand(release, artifacts);
   };
   const choose: Between['choose'] = async (minor) => {
-    const version = knownVersions().findLast((each) => each.startsWith(`${minor}.`));
+    const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;
     return version && { version, why: 'the newest one that is known' };
   };
   return planNextVersion(loaded, { last: sourceOf(loaded.cluster.wide.kubernetesVersion), between: { choose, sourceOf: async (version) => sourceOf(version) } }, context);
@@ -90,6 +91,7 @@ async function planVersion(loaded: LoadedCluster, source: ArtifactSource, contex
 
 async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, first: Look, context: PlanContext): Promise<PlannedCluster> {
   const { cluster } = loaded;
+  refuseOlderRelease(loaded, first.input);
   const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
   const { obtained, look } = await obtainArtifacts(loaded, source, first, context);
   const { aside, published, fleet } = look;

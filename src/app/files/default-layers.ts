@@ -1,3 +1,4 @@
+import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { ClusterNode, ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import { controlPlaneComponents, eachComponent } from '../../model/control-plane-components.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
@@ -30,6 +31,7 @@ export function defaultLayers(path: DocumentPath, given: ClusterWide, node: Clus
     podCIDR: rangesOf(wide.network, 'podCIDR'),
     serviceCIDR: rangesOf(wide.network, 'serviceCIDR'),
     dnsDomain: wide.network.dnsDomain,
+    etcdVersion: presumedRelease(wide.kubernetesVersion)?.versions.etcd,
   };
   const ofKubeadm = { controlPlane: eachComponent((component) => byName(kubeadmFlags(component, source))) };
   return [

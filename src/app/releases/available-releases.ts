@@ -3,7 +3,7 @@ import type { MakerName } from '../../artifacts/maker.ts';
 import { makerNames } from '../../artifacts/maker.ts';
 import type { PublishedQuery } from '../../artifacts/published-releases.ts';
 import { publishedReleases } from '../../artifacts/published-releases.ts';
-import { defaultVersion, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
+import { defaultVersion, isForNewClusters, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { makerInCache } from '../artifacts/choose-maker.ts';
@@ -34,7 +34,7 @@ export async function availableReleases({ source, signal, root = cacheRoot(), as
   const failures: string[] = [];
   const answers = await Promise.all(
     (source === undefined ? makerNames : [source]).map((maker) =>
-      ask(maker, { minors: minors.map(({ minor }) => minor), signal }).catch((cause: unknown) => {
+      ask(maker, { minors: minors.map(({ minor }) => minor).filter((minor) => isForNewClusters(`${minor}.0`)), signal }).catch((cause: unknown) => {
         signal.throwIfAborted();
         if (!(cause instanceof AppError)) throw cause;
         failures.push(`source ${maker} did not answer: ${cause.message}`);
@@ -56,7 +56,7 @@ export interface NewestRelease {
 /** The newest patch release of the newest supported minor version. If no source answers, the newest one that can be deployed without any. */
 export async function newestRelease(query: ReleasesQuery): Promise<NewestRelease> {
   const { versions, isComplete } = await availableReleases(query);
-  const supported = versions.filter((version) => minorOf(version) !== undefined);
+  const supported = versions.filter(isForNewClusters);
   if (isComplete) return { version: supported.at(-1) ?? defaultVersion };
   for (const version of supported.toReversed())
     if (await isCached(version, query.root)) return { version, why: 'no source of newer releases answered, and the cache has this one' };

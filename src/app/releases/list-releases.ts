@@ -1,7 +1,7 @@
 import type { ReleaseJson, ReleaseListJson } from '../../contract/release-list.ts';
 import { releaseListJson } from '../../contract/release-list.ts';
 import type { StatusJson } from '../../contract/status.ts';
-import { minorOf, minors } from '../../catalogue/catalogue.ts';
+import { isForNewClusters, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 import type { AvailableReleases } from './available-releases.ts';
 import { isCached } from './available-releases.ts';
@@ -12,12 +12,12 @@ const MAINTAINED = 3;
 /** Components of a node whose version is the one of Kubernetes. */
 const PROGRAMS: readonly string[] = ['kube-apiserver', 'kubelet'];
 
-/** Lists the releases of supported minor versions, newer minor versions, and whatever the nodes run. */
+/** Lists the releases for new clusters, newer minor versions, and whatever the nodes run. */
 export async function listReleases({ versions, isComplete }: AvailableReleases, status: StatusJson | undefined, root?: string): Promise<ReleaseListJson> {
   const running = runningVersions(status);
   const newest = versions.at(-1) ?? '';
   const newestOfMinor = new Set(versions.filter((version, index) => minorsBetween(version, versions[index + 1] ?? '0.0.0') !== 0));
-  const listed = versions.filter((version) => minorOf(version) !== undefined || (newestOfMinor.has(version) && isTooNew(version)));
+  const listed = versions.filter((version) => isForNewClusters(version) || (newestOfMinor.has(version) && isTooNew(version)));
   const releases = [...new Set([...listed, ...running.keys()])].toSorted(compareVersions).toReversed();
   return releaseListJson({
     complete: isComplete,
@@ -52,5 +52,6 @@ const isTooNew = (version: string): boolean => minorOf(version) === undefined &&
 
 function whyUnsupported(version: string, newest: string): string | undefined {
   if (minorOf(version) === undefined) return isTooNew(version) ? 'needs a newer kubewright' : 'kubewright does not support this minor version';
+  if (!isForNewClusters(version)) return 'kubewright only adopts and upgrades it';
   return minorsBetween(version, newest) < MAINTAINED ? undefined : `it is older than the ${MAINTAINED} newest minor versions`;
 }

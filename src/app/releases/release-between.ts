@@ -1,5 +1,5 @@
 import { cacheRoot } from '../../artifacts/cache.ts';
-import { knownVersions } from '../../catalogue/catalogue.ts';
+import { everyRelease } from '../../catalogue/catalogue.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { isCached } from './available-releases.ts';
 import { rememberedReleases } from './remembered-tags.ts';
@@ -16,7 +16,7 @@ export interface ChosenRelease {
  */
 export async function releaseBetween(minor: string, root: string = cacheRoot()): Promise<ChosenRelease | undefined> {
   const remembered = (await rememberedReleases(root)).map(({ version }) => version);
-  const versions = [...new Set([...knownVersions(), ...remembered])]
+  const versions = [...new Set([...everyRelease.map(({ kubernetes }): string => kubernetes), ...remembered])]
     .filter((version) => version.startsWith(`${minor}.`))
     .toSorted(compareVersions)
     .toReversed();

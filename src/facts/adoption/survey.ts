@@ -22,7 +22,7 @@ export interface Survey {
   readonly members: Fact<readonly EtcdMemberFact[]>;
   /** The versions of all members. */
   readonly etcdVersions: readonly string[];
-  /** containerd's version, its own defaults, and the settings in effect. Both are TOML in its newest format. */
+  /** containerd's version, its own defaults, and the settings in effect. Both are TOML in the newest format that it knows. */
   readonly runtime: { readonly version: string; readonly defaults: string; readonly settings: string };
   /** Addresses of the services of the cluster's DNS. Undefined on workers, and if the API did not answer. */
   readonly dnsAddresses: readonly string[] | undefined;

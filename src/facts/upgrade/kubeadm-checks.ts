@@ -25,11 +25,12 @@ const LONGEST = 400;
 
 const CONFIGURATION = { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'UpgradeConfiguration', node: { imagePullPolicy: 'Never' } };
 
-/** Lets the installed kubeadm check the node for the next minor version. */
+/** Lets the installed kubeadm check the node for the next minor version. That of 1.31 takes no configuration for this phase, so it is not asked. */
 export const NODE_CHECKS: ScriptSection = {
   name: 'kubeadm',
   shell: `${command('printf', '%s', JSON.stringify(CONFIGURATION))} > "$d/upgrade.yaml"
 timeout ${limit(CHECK_SECONDS)} env -i PATH="$PATH" HOME=/root LC_ALL=C kubeadm upgrade node phase preflight --config "$d/upgrade.yaml" > "$d/checks" 2>&1 && exit 0
+grep -qxF 'unknown flag: --config' "$d/checks" && exit 0
 grep -F '[ERROR ' "$d/checks" || { tail -n 2 "$d/checks" | head -n 1 >&2; exit 1; }`,
 };
 

@@ -58,7 +58,7 @@ function planMember({ planning, etcdImage }: Adoption, { context, found }: Adopt
   const { board, wide, defaults, release } = planning;
   const traits = traitsOf(planning, context);
   if (!hasEtcdUnit(found) || traits === undefined) return;
-  const config = board.texts.contentOf(`${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(restoredMember(wide, defaults))}`);
+  const config = board.texts.contentOf(`${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(restoredMember(wide, defaults, release.images[etcdImage]))}`);
   turns.add({
     id: `${found.name}/move-etcd`,
     title: 'move the etcd member into a static pod',

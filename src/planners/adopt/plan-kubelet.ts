@@ -18,6 +18,7 @@ import { mergePatch } from '../settings/merge-patch.ts';
 import { endpointServer } from './adoption.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
 import { KUBELET_UNIT_PATH, isOfKubelet } from './kubelet-paths.ts';
+import { kubeletFlagsText, restartingKubelet } from './older-kubelets.ts';
 import { serverGoals } from './plan-control-planes.ts';
 
 /** The settings that the file gives the kubelet of this node. */
@@ -44,17 +45,15 @@ export function planKubelet(adoption: Adoption, node: AdoptedNode, turns: Turns,
   const isUnitFile = ({ action }: (typeof own)[number]): number => Number('path' in action && action.path === KUBELET_UNIT_PATH);
   turns.add({
     id: `${found.name}/kubelet`,
-    title: "run the kubelet with kubewright's unit",
     on: { hostId },
-    actions: [
+    ...restartingKubelet(context, "run the kubelet with kubewright's unit", [
       // From here on, the ledger has the unit, so that `--undo` restarts it.
       means({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
       write(KUBELET_CONFIG, nodeText({ ...wantedKubelet(planning, context), containerRuntimeEndpoint: `unix://${RUNTIME_SOCKET}` })),
-      write(KUBELET_FLAGS, `KUBELET_KUBEADM_ARGS="--node-ip=${found.address}"\n`),
+      write(KUBELET_FLAGS, kubeletFlagsText(context, found.address)),
       ...own.toSorted((a, b) => isUnitFile(a) - isUnitFile(b)),
       ...serverGoals(board, context, KUBELET_CONF, isControlPlane(context) ? apiServerOf(context) : endpointServer(context)),
       goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(planning.wide), onChange: 'restart' }),
-      means({ kind: 'kubelet-reporting', node: found.name }),
-    ],
+    ]),
   });
 }

@@ -33,6 +33,7 @@ import { inGroups } from './in-groups.ts';
 import { planKubeconfigs, serverGoals } from './plan-control-planes.ts';
 import { withoutWorkerPort } from './plan-endpoint.ts';
 import { kubeletItems, machineUndoActions, undoMachineProbes } from './undo-machine.ts';
+import { restartingKubelet } from './older-kubelets.ts';
 
 /** A node whose adoption has begun and is not undone yet. */
 interface RecordedNode {
@@ -141,12 +142,8 @@ function planKubelet(board: DraftBoard, { context, record }: RecordedNode, turns
   const hostId = hostIdOfNode(context);
   const ledger = board.read(hostId, ledgerKey);
   const items = ledger === undefined ? [] : kubeletItems(ledger);
-  const actions = [
-    ...serverGoals(board, context, KUBELET_CONF, record.servers[KUBELET_CONF]),
-    goal({ kind: 'given-back', items }),
-    means({ kind: 'kubelet-reporting', node: name }),
-  ];
-  turns.add({ id: `${name}/restore-kubelet`, title: 'run the kubelet with its old unit', on: { hostId }, actions });
+  const actions = [...serverGoals(board, context, KUBELET_CONF, record.servers[KUBELET_CONF]), goal({ kind: 'given-back', items })];
+  turns.add({ id: `${name}/restore-kubelet`, on: { hostId }, ...restartingKubelet(context, 'run the kubelet with its old unit', actions) });
 }
 
 /** The old manifest, except that the API server keeps advertising its own address. */

@@ -30,6 +30,7 @@ describe('another version in the file', () => {
   it.each([
     ['a downgrade', '1.36.3', running('1.37.2'), 'the file asks for 1.36.3, and the cluster has 1.37.2. Kubernetes cannot go back to an older version'],
     ['a step over a minor version', '1.37.2', running('1.35.4'), 'An upgrade goes only to the next minor version. The way is 1.35.4, 1.36.x, 1.37.2'],
+    ['a patch release of 1.31', '1.31.4', running('1.31.2'), 'Write a release of 1.32'],
     ['a step over two minor versions', '1.37.2', running('1.34.4'), 'The way is 1.34.4, 1.35.x, 1.36.x, 1.37.2'],
     ['a step over a minor version for one control plane', '1.37.2', running('1.36.3', { 'cp-2': '1.35.4' }), 'The way is 1.35.4, 1.36.x, 1.37.2'],
     ['a kubelet that would be too old', '1.37.2', running('1.36.3', { 'w-1': '1.33.1' }), 'w-1 runs 1.33.1. Upgrade these kubelets first'],

@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { compareVersions, isRelease, minorsBetween, minorsOnTheWay } from '../../model/kubernetes-version.ts';
+import { compareVersions, isBefore, isRelease, minorsBetween, minorsOnTheWay } from '../../model/kubernetes-version.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, VersionChange } from './change.ts';
@@ -76,6 +76,8 @@ interface Running {
 
 function whyNotUpgrade(to: string, { cluster, central, kubelets }: Running): string | undefined {
   if (compareVersions(to, cluster) < 0) return `the file asks for ${to}, and the cluster has ${cluster.slice(1)}. Kubernetes cannot go back to an older version`;
+  // kubewright proves the new static pods between two phases of `kubeadm upgrade apply`, which has phases since 1.32.
+  if (isBefore(to, '1.32')) return `the file asks for ${to}. kubewright upgrades only to 1.32 or newer. Write a release of 1.32`;
   const oldest = central.toSorted(compareVersions)[0] ?? cluster;
   const now = oldest.slice(1);
   if (minorsBetween(oldest, to) > 1)

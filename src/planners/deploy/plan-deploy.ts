@@ -203,6 +203,13 @@ export function plannedParts({ cluster, restoration, ...input }: Pick<DeployInpu
   return partsOf({ wide: cluster.wide, defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide) });
 }
 
+/** Whether the plan for these machines runs `kubeadm init`. */
+export function plansInit({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): boolean {
+  const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
+  const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
+  return 'init' in decideStart(board, contexts, { snapshot, restoration });
+}
+
 /** Whether the plan for these machines first changes the version of etcd. Only then does it need the artifacts for that. */
 export function plansEtcdBridge({ cluster, release, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): boolean {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));

@@ -9,6 +9,7 @@ import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
+import { tagOf } from '../../catalogue/release-of.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
@@ -50,10 +51,14 @@ export const sharedPhaseConfiguration = sharedDocument({
   nodeRegistration: { criSocket: constant(`unix://${RUNTIME_SOCKET}`) },
 });
 
-/** The configuration for writing a member's manifest again. If the disk was emptied, the member must not start a cluster of its own. */
-export function restoredMember(wide: ClusterWide, defaults: Features): SharedDocument {
+/**
+ * The configuration for writing a member's manifest again. If the disk was emptied, the member must not start a cluster of its own. `image`: kubeadm writes the flags that its version
+ * has. Undefined for kubeadm's own.
+ */
+export function restoredMember(wide: ClusterWide, defaults: Features, image: ClusterScoped<string> | undefined): SharedDocument {
   const flags: readonly SharedArg[] = [...flagsWithDefaults('etcd', wide, defaults), { name: constant('initial-cluster-state'), value: constant('existing') }];
-  return { ...clusterConfiguration(wide, defaults), ...sharedDocument({ etcd: { local: extraArgs(flags) } }) };
+  const tag = image !== undefined && { imageTag: tagOf(image) };
+  return { ...clusterConfiguration(wide, defaults), ...sharedDocument({ etcd: { local: { ...extraArgs(flags), ...tag } } }) };
 }
 
 type SharedArg = ComponentArg<ClusterScoped<string>>;

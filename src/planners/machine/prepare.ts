@@ -254,7 +254,9 @@ function programsFor({ parts }: Planning, role: Role): readonly string[] {
 function programActions(planning: Planning, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
   const programs = programsFor(planning, context.node.role);
   const now = runsOtherKubelet(planning, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
-  if (isRuntimeKept) return now.filter((name) => !programsOf(planning.parts.runtime).includes(name)).map(installer(planning, context, '/usr/local/bin'));
+  // The ctr of containerd 1 lacks flags with which images are imported. kubewright's own works with that containerd.
+  const kept = programsOf(planning.parts.runtime).filter((name) => name !== 'ctr' || !hasForeignRuntime(planning, context));
+  if (isRuntimeKept) return now.filter((name) => !kept.includes(name)).map(installer(planning, context, '/usr/local/bin'));
   return [...now.map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
 }
 

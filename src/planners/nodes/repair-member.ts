@@ -55,6 +55,6 @@ interface Wanted {
 }
 
 function manifestContent({ board, defaults, wide }: Planning, context: NodeContext, { traits, component }: Wanted): Content {
-  const shared = component === 'etcd' ? restoredMember(wide, defaults) : clusterConfiguration(wide, defaults);
+  const shared = component === 'etcd' ? restoredMember(wide, defaults, undefined) : clusterConfiguration(wide, defaults);
   return board.texts.contentOf(`${nodeRemarks(traits)}${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(shared)}`);
 }

@@ -9,6 +9,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { whyApiDown } from '../../facts/why-api-down.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 import { membership } from '../../model/membership.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { HostId } from '../../plan/plan.ts';
@@ -61,6 +62,11 @@ const SILENT_DEADLINE_MS = 240_000;
 /** For files that are written meanwhile. */
 const SPARE_BYTES = 256 * 1024 * 1024;
 const MEBIBYTE = 1024 * 1024;
+/** Its etcdctl lists the members only with a quorum. */
+const OLD_ETCD: RecoveryObstacle = {
+  why: 'kubewright recovers no cluster before Kubernetes 1.34, which has etcd 3.5',
+  hint: 'start the missing control planes, or follow the page "Disaster recovery" of etcd',
+};
 
 /**
  * Plans a new cluster of etcd with one member. All clients and all other members are kept away first. At the end, nodes that are lost leave the cluster, so that `apply` can replace
@@ -78,6 +84,7 @@ export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput
   }
   const serving = whyServing(board, hostIds);
   if (serving !== undefined) return { obstacle: serving };
+  if (isBefore(cluster.wide.kubernetesVersion, '1.34')) return { obstacle: OLD_ETCD };
   const planes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }));
   const survivor = judgeMembers(planes, dead);
   if ('obstacle' in survivor) {

@@ -13,7 +13,7 @@ import { configuresEncryption } from '../changes/cluster-record.ts';
 import { isControlPlane, joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { draftRounds } from './plan-key-rotation.ts';
-import { whatCanRotate } from './rotation-obstacle.ts';
+import { KEYS_UNSEEN, showsKeysInUse, whatCanRotate } from './rotation-obstacle.ts';
 
 // A running cluster adopts encryption by a key rotation whose old key is plain text. Its API servers first restart with only that "key", which changes nothing for clients.
 
@@ -56,6 +56,8 @@ export function planEncryption(planning: Planning, { cluster, controlPlanes, joi
   const unfinished = controlPlanes.filter((context) => !joining.includes(context)).flatMap((context) => withPlainText(encryptionOf(planning, context)));
   const [earliest] = unfinished.toSorted((a, b) => roundOf(a) - roundOf(b));
   if (earliest === undefined) return undefined;
+  // The upgrade to 1.34 continues. An adopted cluster that encrypts already loses nothing until then.
+  if (!showsKeysInUse(planning.wide)) return earliest.keys[0] === PLAIN_TEXT ? KEYS_UNSEEN : undefined;
   // A control plane that joins copies the file of any other. It takes part in all rounds that any of them needs.
   for (const context of joining) board.predict(hostIdOfNode(context), (host) => ({ ...host, encryption: earliest }));
   const unseen = controlPlanes.find((context) => encryptionOf(planning, context) === undefined);

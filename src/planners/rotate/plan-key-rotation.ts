@@ -13,7 +13,7 @@ import { DraftBoard } from '../board/draft-board.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import type { Rotatable, RotationObstacle } from './rotation-obstacle.ts';
-import { APPLY_FIRST, obstacle, whatCanRotate } from './rotation-obstacle.ts';
+import { APPLY_FIRST, KEYS_UNSEEN, obstacle, showsKeysInUse, whatCanRotate } from './rotation-obstacle.ts';
 
 export interface RotationInput {
   readonly cluster: Cluster;
@@ -37,6 +37,7 @@ export function planKeyRotation({ cluster, desired, snapshot }: RotationInput): 
   const board = new DraftBoard(snapshot);
   const found = whatCanRotate(board, cluster);
   if ('obstacle' in found) return found;
+  if (!showsKeysInUse(cluster.wide)) return obstacle(KEYS_UNSEEN, 'upgrade the cluster first');
   if (found.rotation.old === PLAIN_TEXT) return obstacle('the cluster has not finished adopting the encryption of Secrets', APPLY_FIRST);
   draftRounds(board, found, []);
   return { plan: board.plan(desired), rotation: found.rotation };

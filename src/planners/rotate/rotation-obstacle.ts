@@ -3,6 +3,7 @@ import { joinState } from '../../facts/join-state.ts';
 import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import type { HeldKeys, KeyRotation } from '../../model/key-rotation.ts';
 import { rotationOf } from '../../model/key-rotation.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -21,6 +22,10 @@ export interface Rotatable {
 
 export const APPLY_FIRST = 'run kubewright apply first';
 export const obstacle = (why: string, hint: string): { readonly obstacle: RotationObstacle } => ({ obstacle: { why, hint } });
+
+/** Each round of a rotation waits for that report. */
+export const showsKeysInUse = ({ kubernetesVersion }: Pick<Cluster['wide'], 'kubernetesVersion'>): boolean => !isBefore(kubernetesVersion, '1.34');
+export const KEYS_UNSEEN = 'API servers before Kubernetes 1.34 do not report which keys they use';
 
 /** Finds the control planes that need the new key, or why not all of them can get it. One without it could no longer read Secrets. */
 export function whatCanRotate(board: DraftBoard, { nodes, wide }: Cluster): Rotatable | { readonly obstacle: RotationObstacle } {

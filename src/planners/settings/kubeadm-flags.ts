@@ -2,6 +2,7 @@ import { CLUSTER_CA, KUBERNETES_DIR, PKI_DIR } from '../../facts/kubernetes-path
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../model/etcd-35.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 
 /** Values from which kubeadm makes the flags of a control plane. */
@@ -12,6 +13,8 @@ export interface FlagSource {
   readonly podCIDR: string;
   readonly serviceCIDR: string;
   readonly dnsDomain: string;
+  /** Of this node's member. Default: 3.6 or newer. */
+  readonly etcdVersion?: string | undefined;
 }
 
 const pki = (name: string): string => `${PKI_DIR}/${name}`;
@@ -72,14 +75,13 @@ function controllerManager({ clusterName, podCIDR, serviceCIDR }: FlagSource): R
   };
 }
 
-function etcd({ node, address }: FlagSource): Readonly<Record<string, string>> {
+function etcd({ node, address, etcdVersion }: FlagSource): Readonly<Record<string, string>> {
   const [client, peer] = [2379, 2380].map((port) => `https://${address}:${port}`) as [string, string];
   return {
     'advertise-client-urls': client,
     'cert-file': pki('etcd/server.crt'),
     'client-cert-auth': 'true',
     'data-dir': '/var/lib/etcd',
-    'feature-gates': 'InitialCorruptCheck=true',
     'initial-advertise-peer-urls': peer,
     'key-file': pki('etcd/server.key'),
     'listen-client-urls': `https://127.0.0.1:2379,${client}`,
@@ -92,7 +94,7 @@ function etcd({ node, address }: FlagSource): Readonly<Record<string, string>> {
     'peer-trusted-ca-file': pki('etcd/ca.crt'),
     'snapshot-count': '10000',
     'trusted-ca-file': pki('etcd/ca.crt'),
-    'watch-progress-notify-interval': '5s',
+    ...(isEtcd35(etcdVersion) ? KUBEADM_FLAGS_OF_35 : { 'feature-gates': 'InitialCorruptCheck=true', 'watch-progress-notify-interval': '5s' }),
   };
 }
 
@@ -104,7 +106,7 @@ const flags: Readonly<Record<ControlPlaneComponent, (source: FlagSource) => Read
 };
 
 /**
- * The flags that kubeadm 1.36 and 1.37 set for a component by themselves, sorted (kubeadm phases/controlplane/manifests.go, phases/etcd/local.go). Flags that etcd needed only to
+ * The flags that kubeadm 1.31 to 1.37 set for a component by themselves, sorted (kubeadm phases/controlplane/manifests.go, phases/etcd/local.go). Flags that etcd needed only to
  * join are left out.
  */
 export function kubeadmFlags(component: ControlPlaneComponent, source: FlagSource): readonly ComponentArg<string>[] {

@@ -3,6 +3,7 @@ import { serverAt } from '../../facts/machine/addresses.ts';
 import { holdsCredential } from '../../facts/audit/credentials.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { etcdVersionIn } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
@@ -57,7 +58,7 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
   const file = board.read(hostId, fileKey(path));
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
-  const command = wantedCommand(component, context, { found, defaults });
+  const command = wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, file.text) });
   const text = changedText(file.text, from, { component, command, volumes: volumesOf(component, context.wide, defaults) });
   if (text === undefined && !runsOtherCommand(board, context, { program, command: found })) return undefined;
   if (text === undefined)

@@ -2,6 +2,7 @@ import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { BEFORE_ETCD_36, isEtcd35, isReadyForEtcd36 } from '../../model/etcd-35.ts';
 import type { Features } from '../../model/features.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import { kubeadmFlags } from './kubeadm-flags.ts';
@@ -27,7 +28,7 @@ const sourceOf = ({ node, wide }: NodeContext): FlagSource => ({
 export function wantedCommand(
   component: ControlPlaneComponent,
   context: NodeContext,
-  { found, defaults }: { readonly found: readonly string[]; readonly defaults: Features },
+  { found, defaults, etcdVersion }: { readonly found: readonly string[]; readonly defaults: Features } & Pick<FlagSource, 'etcdVersion'>,
 ): readonly string[] {
   const { node } = context;
   const shared = flagsWithDefaults(component, context.wide, defaults);
@@ -35,7 +36,7 @@ export function wantedCommand(
   // The API server accepts only one of the two, so kubeadm leaves its own out.
   if (given.has('authorization-config')) given.add('authorization-mode');
   const word = ({ name, value }: ComponentArg<string>): string => `--${name}=${value}`;
-  const own = kubeadmFlags(component, sourceOf(context)).filter(({ name }) => !given.has(name));
+  const own = kubeadmFlags(component, { ...sourceOf(context), etcdVersion }).filter(({ name }) => !given.has(name));
   const isKept = (name: string): boolean => OF_CA_ROTATION.startsWith(`--${name}=`) && found.includes(OF_CA_ROTATION);
   const joined = component === 'etcd' ? found.filter((each) => OF_JOINING.test(each)) : [];
   return [
@@ -44,6 +45,8 @@ export function wantedCommand(
     ...joined,
     ...shared.map(word),
     ...node.args.openFor(node.name)[component].map(word),
+    // An upgrade that was interrupted has added them.
+    ...(isEtcd35(etcdVersion) && isReadyForEtcd36(found) ? BEFORE_ETCD_36 : []),
   ];
 }
 

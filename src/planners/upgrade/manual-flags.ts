@@ -1,5 +1,6 @@
 import { fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { etcdVersionIn } from '../../facts/node-versions.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { contextOf } from '../../model/cluster.ts';
@@ -46,9 +47,13 @@ export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly Manu
       const file = board.read(toHostId(node), fileKey(path));
       return file?.type === 'file' ? (file.text ?? '') : '';
     };
-    const found = commandIn(textOf(manifestPath(program)), program) ?? [];
+    const manifest = textOf(manifestPath(program));
+    const found = commandIn(manifest, program) ?? [];
     const patch = textOf(componentPatch(component));
-    const known = [...wantedCommand(component, context, { found, defaults }), ...held[component].map(({ name, value }) => `--${name}=${value}`)];
+    const known = [
+      ...wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, manifest) }),
+      ...held[component].map(({ name, value }) => `--${name}=${value}`),
+    ];
     const isKnown = (word: string): boolean =>
       known.includes(word) || patch.includes(nameOf(word)) || (nameOf(word) !== KEYS && known.some((other) => nameOf(other) === nameOf(word)));
     return found

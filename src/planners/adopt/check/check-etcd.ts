@@ -2,9 +2,8 @@ import { ETCD_CERTIFICATE_FILES } from '../../../actions/kinds/etcd-certificates
 import type { Release } from '../../../catalogue/release.ts';
 import { PKI_DIR, SHARED_PKI_FILES } from '../../../facts/kubernetes-paths.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
-import { minorsBetween } from '../../../model/kubernetes-version.ts';
 import { peerURLOf } from '../../deploy/planning.ts';
-import { etcdImageFor } from '../etcd-image.ts';
+import { canKeepEtcd, etcdImageFor } from '../etcd-image.ts';
 import { UNIT_ETCD_CA, controlPlanesOf, hasEtcdUnit, runningFlag } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
@@ -34,8 +33,8 @@ export function checkEtcd(found: FoundCluster, release: Release | undefined, not
   for (const node of units) checkUnit(node, notes);
   const image = release && etcdImageFor(versions, release);
   if (release !== undefined && versions.length > 0) {
-    const fits = units.length > 0 ? image !== undefined : versions.every((version) => minorsBetween(version, release.versions.etcd) === 0);
-    const fix = `run etcd ${release.versions.etcd}, or a later patch up to ${release.versions['etcd-bridge']}. A newer kubewright may know a newer etcd`;
+    const fits = units.length > 0 ? image !== undefined : canKeepEtcd(versions, release);
+    const fix = `run etcd ${release.versions.etcd} or ${release.versions['etcd-bridge']}, or upgrade Kubernetes with the tool that made the cluster. A newer kubewright may know a newer etcd`;
     if (!fits) notes.reject('adopt-version', `etcd has the version ${versions.join(', ')}`, { fix });
     else if (units.length > 0 && image !== undefined)
       notes.converts(

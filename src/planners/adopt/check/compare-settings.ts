@@ -59,7 +59,7 @@ function compareFlags(
 ): void {
   for (const component of controlPlaneComponents) {
     const program = CONTROL_PLANE_PROGRAMS[component];
-    const wanted = flagPairs(wantedCommand(component, context, { found: [], defaults }));
+    const wanted = flagPairs(wantedCommand(component, context, { found: [], defaults, etcdVersion: node.survey.etcdVersions[0] }));
     const kept = keptFlags({ ...compared, notes: new Notes() }, node, component);
     const lost = kept.filter(([name, value]) => !wanted.some((flag) => flag[0] === name && flag[1] === value) && !notes.hasRejected(`${program} runs with --${name}`, node.name));
     for (const [name] of lost) notes.reject('adopt-setting', `${program} runs with --${name}, and would get another value`, { node: node.name });

@@ -1,4 +1,5 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
+import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../../model/etcd-35.ts';
 import { controlPlanesOf, hasEtcdUnit } from '../found-cluster.ts';
 import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
@@ -64,6 +65,8 @@ const PROBED = 'http://127.0.0.1:2381';
 function ofEtcd(flag: Flag, { node }: Place): Converted {
   const [name, value] = flag;
   if (OF_FIRST_START.test(name)) return {};
+  if (name === 'enable-v2') return { note: 'stops serving the API v2, which Kubernetes does not use' };
+  if (isEtcd35(node.survey.etcdVersions[0]) && Object.hasOwn(KUBEADM_FLAGS_OF_35, name)) return { flag };
   if (name === 'listen-client-urls')
     return {
       flag: [

@@ -76,6 +76,7 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
     podCIDR: networking.podSubnet,
     serviceCIDR: networking.serviceSubnet,
     dnsDomain: networking.dnsDomain,
+    etcdVersion: node.survey.etcdVersions[0],
   });
   const values = new Map<string, readonly string[]>();
   for (const [name, value] of keptFlags(source, node, component)) values.set(name, [...(values.get(name) ?? []), value]);
@@ -145,7 +146,7 @@ function checkKey(controlPlanes: readonly FoundNode[], notes: Notes): void {
   if (new Set(keys.map((key) => JSON.stringify(key))).size > 1) notes.reject('adopt-encryption', 'the control planes have different keys', { fix: 'finish the change of the key' });
   else
     notes.converts(
-      `the key for Secrets stays the same, in a file of kubewright. ${keys[0]?.readsPlainText === true ? 'All Secrets are written again with it' : 'Backups contain it'}`,
+      `the key for Secrets stays the same, in a file of kubewright. ${keys[0]?.readsPlainText === true ? 'With Kubernetes 1.34 or newer, all Secrets are written again with it' : 'Backups contain it'}`,
     );
 }
 

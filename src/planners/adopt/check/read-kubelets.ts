@@ -100,6 +100,8 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
     const extra = KUBELET_ENVIRONMENTS.includes(path) ? (/^KUBELET_EXTRA_ARGS=(.*)$/m.exec(text)?.[1] ?? '').replaceAll(/["']/g, '').split(/\s+/) : [];
     if (extra.some((word) => word !== '' && !args.includes(word)))
       reject(`${path} has flags with which the kubelet does not run`, "remove them, because kubewright's unit reads that file");
+    else if (extra.some((word) => word.startsWith('--pod-infra-container-image')))
+      reject(`${path} has --pod-infra-container-image`, 'remove it. It has no effect, and the kubelet of 1.35 does not start with it');
   }
   if (args[0]?.startsWith('/usr/bin/') === true)
     notes.keeps('the packages kubelet, kubeadm and kubectl. Programs in /usr/local/bin take their place. Keep them installed, because others depend on them', name);

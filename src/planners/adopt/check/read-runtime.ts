@@ -1,9 +1,10 @@
 import { parse, stringify } from 'smol-toml';
-import { compareVersions } from '../../../model/kubernetes-version.ts';
+import { compareVersions, isBefore } from '../../../model/kubernetes-version.ts';
 import { isFields } from '../../changes/read-yaml.ts';
 import type { Fields } from '../../changes/read-yaml.ts';
 import { REGISTRIES_DIR } from '../../files/registries.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import { USUAL_OF_CONTAINERD_1, pathInContainerd2 } from './containerd-1.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
 
@@ -47,17 +48,34 @@ export function readRuntimes({ nodes }: FoundCluster, notes: Notes): void {
   notes.keeps("containerd, runc and the CNI plugins, until the first upgrade. It drains each node, and installs kubewright's");
 }
 
+const isEmpty = (value: unknown): boolean => ['""', '"0"', 'false', '[]'].includes(shown(value));
+
+function changedLeaves(defaults: Fields, settings: Fields, otherDefaults: readonly (readonly [string, unknown])[] = []): readonly Leaf[] {
+  const usual = new Map([...leavesOf(defaults).map(([path, value]) => [path.join('.'), value] as const), ...otherDefaults]);
+  return leavesOf(settings).filter(([path, value]) => (usual.has(path.join('.')) ? shown(usual.get(path.join('.'))) !== shown(value) : !isEmpty(value)));
+}
+
+/** containerd 1 prints an empty `sandbox_mode` for a runtime whose table does not name one, and then uses the default. */
+function inContainerd2(leaves: readonly Leaf[], reject: (seen: string) => unknown): readonly Leaf[] {
+  return leaves.flatMap(([old, value]): readonly Leaf[] => {
+    const path = pathInContainerd2(old);
+    if (path === undefined) reject(`containerd has the setting ${old.join('.')}, which containerd 2 does not have`);
+    return path === undefined || (path.at(-1) === 'sandboxer' && value === '') ? [] : [[path, value]];
+  });
+}
+
 function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes: Notes): Fields {
   const reject = (seen: string, fix?: string): Fields => (notes.reject('adopt-runtime', seen, { node: name, ...(fix !== undefined && { fix }) }), {});
   const process = processes.find((each) => each.name === 'containerd' && each.unit === 'containerd.service');
   const [defaults, settings] = [tablesIn(runtime.defaults), tablesIn(runtime.settings)];
   if (process === undefined || runtime.version === '') return reject('containerd.service does not run here');
-  if (compareVersions(runtime.version, '2.0.0') < 0) return reject(`containerd has the version ${runtime.version}`, 'upgrade containerd to 2.0 or newer');
+  if (compareVersions(runtime.version, '1.6.0') < 0) return reject(`containerd has the version ${runtime.version}`, 'upgrade containerd to 1.6 or newer');
   if (process.args.length > 1) return reject('containerd runs with flags', 'move them into /etc/containerd/config.toml');
   if (defaults === undefined || settings === undefined || runtime.settings === '') return reject('containerd config dump does not work');
-  const usual = new Map(leavesOf(defaults).map(([path, value]) => [path.join('.'), shown(value)]));
-  const isEmpty = (value: unknown): boolean => ['""', '"0"', 'false', '[]'].includes(shown(value));
-  const changed = leavesOf(settings).filter(([path, value]) => (usual.has(path.join('.')) ? usual.get(path.join('.')) !== shown(value) : !isEmpty(value)));
+  const isFirstMajor = isBefore(runtime.version, '2.0');
+  if (isFirstMajor)
+    notes.converts('after the first upgrade, containerd has the defaults of version 2: pods may use ping and low ports without privileges, and CDI and NRI are on', name);
+  const changed = isFirstMajor ? inContainerd2(changedLeaves(defaults, settings, USUAL_OF_CONTAINERD_1), reject) : changedLeaves(defaults, settings);
   if (!changed.some(([path, value]) => path.slice(-3).join('.') === 'runc.options.SystemdCgroup' && value === true)) reject('runc does not use the cgroup driver systemd');
   const kept = changed.filter(([path, value]) => {
     const key = path.join('.');
