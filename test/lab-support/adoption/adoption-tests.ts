@@ -26,7 +26,7 @@ const stepsOf = (stdout: string): readonly string[] => (JSON.parse(stdout) as { 
 export function testAdoption(lab: TestLab, build: (machines: readonly Machine[]) => Promise<void>): AdoptedLab {
   const directory = scratchDirectory();
   const state: AdoptedLab = { file: join(directory, 'cluster.yaml'), directory, machines: [], operator: { program: '', kubeconfig: '' } };
-  const adopt = ['adopt', '-f', state.file, '--yes', '--source', 'go', '--allow', 'adopt-untried,api-pause'];
+  const adopt = ['adopt', '-f', state.file, '--yes', '--source', 'go', '--allow', 'adopt-untried,api-pause,readiness-pause'];
   const nodes = (): readonly Machine[] => state.machines.slice(0, -1);
   let before: { readonly layout: ReadonlyMap<string, string>; readonly containers: readonly string[]; readonly fromMs: number };
 

@@ -1,16 +1,57 @@
+import { mkdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { runProgram } from '../../../src/process/run-program.ts';
 import { POD_CIDR } from '../kubeadm/flannel.ts';
 import { authorityPin, kubeadmJoin, newSecrets } from '../kubeadm/init-and-join.ts';
-import { cachedArtifacts, installMachines, testedRelease } from '../kubeadm/install-machine.ts';
+import { cachedArtifacts, copyInto, installMachines, pathOf, rootOf } from '../kubeadm/install-machine.ts';
 import { PATCHES, machineFiles } from '../kubeadm/machine-files.ts';
+import type { MachineFile } from '../kubeadm/machine-files.ts';
+import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
 
-/** Builds a cluster as kubeadm's page "Creating a cluster with kubeadm" does: the files of the packages, one control plane, no endpoint and no etcdctl. */
+/** Its kubeadm names an etcd before 3.5.26. */
+export const DOCUMENTED_VERSION = '1.33.6';
+const STAGE = 'var/lib/stage';
+
+/** As kubeadm's page "Container Runtimes" says. Lab machines may not lower the score of a process. */
+const CONFIGURE = `containerd config default | sed -e 's/SystemdCgroup = false/SystemdCgroup = true/' -e 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' \\
+  -e 's|sandbox_image = .*|sandbox_image = "registry.k8s.io/pause:3.10"|' -e 's|bin_dir = .*|bin_dir = "/opt/cni/bin"|' > /etc/containerd/config.toml`;
+
+/** Installs Debian's containerd and runc. The host has the same release of Debian, and downloads them. */
+async function installPackages(machine: Machine): Promise<void> {
+  const folder = join(rootOf(machine), STAGE);
+  mkdirSync(folder, { recursive: true });
+  await runProgram('apt-get', ['download', 'containerd', 'runc'], { cwd: folder });
+  await read(machine, ['set -e', `dpkg -i /${STAGE}/*.deb`, `rm -r /${STAGE}`, 'systemctl stop containerd', 'rm -rf /var/lib/containerd/*', CONFIGURE].join('\n'));
+}
+
+/** containerd has the files of its package. The kubelet of 1.33 takes `crashLoopBackOff` only with a feature gate. */
+const filesOf: typeof machineFiles = (...given) =>
+  machineFiles(...given).flatMap(({ path, text }): readonly MachineFile[] => (path.includes('containerd') ? [] : [{ path, text: text.replace(/^crashLoopBackOff.*\n/m, '') }]));
+
+/** The client of the tests has the image of the default release. */
+async function importClient(machine: Machine, archive: string): Promise<void> {
+  await copyInto(join(rootOf(machine), STAGE), [archive]);
+  await read(machine, `set -e\nctr -n k8s.io images import /${STAGE}/${basename(archive)} > /dev/null\nrm -r /${STAGE}`, { deadlineMs: 300_000 });
+}
+
+/** Builds a cluster as kubeadm's page "Creating a cluster with kubeadm" does: the files of the packages, Debian's containerd, one control plane, no endpoint and no etcdctl. */
 export async function buildAsDocumented(machines: readonly Machine[]): Promise<void> {
   const [first, ...workers] = machines as [Machine, ...Machine[]];
-  await installMachines(machines, await cachedArtifacts(), { programFolder: 'usr/bin', ofControlPlanes: [], files: machineFiles, hasBalancer: false });
+  await mustKubewright(['artifacts', 'ensure', '--source', 'go', '--kubernetes', DOCUMENTED_VERSION]);
+  for (const machine of machines) await installPackages(machine);
+  await installMachines(machines, await cachedArtifacts(DOCUMENTED_VERSION), {
+    programFolder: 'usr/bin',
+    ofControlPlanes: [],
+    files: filesOf,
+    hasBalancer: false,
+    hasPackagedRuntime: true,
+  });
+  const ofClient = pathOf(await cachedArtifacts(), 'images-node');
+  await Promise.all(machines.map((machine) => importClient(machine, ofClient)));
   const { token } = newSecrets();
-  const init = [`--kubernetes-version ${testedRelease().kubernetes}`, `--pod-network-cidr ${POD_CIDR}`, `--apiserver-advertise-address ${first.address}`, `--token ${token}`];
+  const init = [`--kubernetes-version ${DOCUMENTED_VERSION}`, `--pod-network-cidr ${POD_CIDR}`, `--apiserver-advertise-address ${first.address}`, `--token ${token}`];
   const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system';
   // Lab machines share a kernel, whose table of connections kube-proxy must leave alone.
   const script = `set -e

@@ -22,6 +22,8 @@ export async function settleForeign(machines: readonly Machine[], directory: str
   await kubectl(operator, 'apply', '--filename', manifest);
   await kubectl(operator, 'create', 'secret', 'generic', 'before', '--from-literal=word=kept');
   await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=180s');
+  // Both pods have started on the first node that was Ready. A kubelet before 1.35 would take both out of their service when it restarts.
+  await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'restart', 'deployment/coredns');
   await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=180s');
   return operator;
 }

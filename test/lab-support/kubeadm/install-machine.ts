@@ -11,7 +11,8 @@ import type { Machine } from '../test-lab.ts';
 import { STABLE_ENDPOINT, machineFiles } from './machine-files.ts';
 import type { MachineFile } from './machine-files.ts';
 
-const PROGRAMS = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc', 'crictl', 'kubeadm', 'kubelet', 'kubectl'];
+const RUNTIME = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc'];
+const PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 /** Path below the root of the machine that imports the images. */
 const IMPORTED_FROM = 'var/lib/images';
 const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
@@ -24,6 +25,8 @@ export interface Installation {
   readonly files: (machine: Machine, controlPlanes: readonly Machine[], pauseImage: string) => readonly MachineFile[];
   /** Serves `STABLE_ENDPOINT` on each machine. */
   readonly hasBalancer: boolean;
+  /** The machines have containerd 1 and runc already, and containerd does not run. */
+  readonly hasPackagedRuntime?: true;
 }
 
 const WITH_BALANCER: Installation = { programFolder: 'usr/bin', ofControlPlanes: ['etcdctl'], files: machineFiles, hasBalancer: true };
@@ -36,8 +39,8 @@ export function testedRelease(): Release {
 /** Paths of artifacts in the cache, by name. */
 export type CachedArtifacts = ReadonlyMap<string, string>;
 
-export async function cachedArtifacts(): Promise<CachedArtifacts> {
-  const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json']);
+export async function cachedArtifacts(version?: string): Promise<CachedArtifacts> {
+  const { stdout } = await mustKubewright(['artifacts', 'list', ...(version === undefined ? [] : ['--kubernetes', version, '--source', 'go']), '-o', 'json']);
   const { artifacts } = JSON.parse(stdout) as { readonly artifacts: readonly { readonly name: string; readonly path?: string }[] };
   return new Map(artifacts.flatMap(({ name, path }) => (path === undefined ? [] : [[name, path] as const])));
 }
@@ -58,7 +61,7 @@ export async function installMachines(machines: readonly Machine[], artifacts: C
 
 /** Installs programs and files, and starts nothing. */
 async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[], how: Installation): Promise<void> {
-  const programs = [...PROGRAMS, ...(machine.role === 'control-plane' ? how.ofControlPlanes : [])];
+  const programs = [...(how.hasPackagedRuntime ? [] : RUNTIME), ...PROGRAMS, ...(machine.role === 'control-plane' ? how.ofControlPlanes : [])];
   await copyInto(
     join(rootOf(machine), how.programFolder),
     programs.map((name) => pathOf(artifacts, name)),
@@ -79,20 +82,20 @@ async function importImages(machine: Machine, artifacts: CachedArtifacts, contro
   await prepare(machine, artifacts, controlPlanes, how);
   const archives = ['images-control-plane', 'images-node'].map((name) => pathOf(artifacts, name));
   await copyInto(join(rootOf(machine), IMPORTED_FROM), archives);
-  const imports = archives.map((path) => `ctr -n k8s.io images import --local /${IMPORTED_FROM}/${basename(path)} > /dev/null`);
+  const imports = archives.map((path) => `ctr -n k8s.io images import ${how.hasPackagedRuntime ? '' : '--local '}/${IMPORTED_FROM}/${basename(path)} > /dev/null`);
   await read(machine, ['set -e', 'systemctl start containerd', ...imports, `rm -r /${IMPORTED_FROM}`, 'systemctl stop containerd'].join('\n'));
 }
 
-function pathOf(artifacts: CachedArtifacts, name: string): string {
+export function pathOf(artifacts: CachedArtifacts, name: string): string {
   const path = artifacts.get(name);
   if (path === undefined) throw new Error(`the artifact cache has no ${name}`);
   return path;
 }
 
-const rootOf = ({ lab, name }: Machine): string => machinePaths(lab, name).root;
+export const rootOf = ({ lab, name }: Machine): string => machinePaths(lab, name).root;
 const runtimeOf = ({ lab, name }: Machine): string => join(machinePaths(lab, name).data, 'containerd');
 
-async function copyInto(directory: string, paths: readonly string[]): Promise<void> {
+export async function copyInto(directory: string, paths: readonly string[]): Promise<void> {
   await mkdir(directory, { recursive: true });
   await runProgram('cp', ['-a', '--reflink=auto', ...paths, directory]);
 }
