@@ -19,7 +19,7 @@ export function clusterFilePage(): string {
     '# The cluster file',
     'Generated from `src/spec/schema.ts`, `src/spec/problem-codes.ts` and the flag tables of `src/model` by `make generate`: do not edit.',
     INTRODUCTION,
-    `## Keys\n\n${keys()}\n\nThis version supports every patch release of Kubernetes ${minors.map(({ minor }) => minor).join(', ')}. \`kubewright versions\` lists them. New files have the newest one.`,
+    `## Keys\n\n${keys()}\n\nThis version supports every patch release of Kubernetes ${namesOf(false)}. \`kubewright versions\` lists them. New files have the newest one. [Adopted clusters](older-releases.md) may also have ${namesOf(true)}.`,
     settingScopes(),
     `## Problems\n\nAn error ends the command with exit code 3. After a warning or a notice, the command continues.\n\n${problems()}`,
   ].join('\n\n')}\n`;
@@ -33,4 +33,8 @@ function keys(): string {
 function problems(): string {
   const rows = Object.entries(problemCodes).map(([code, { severity, meaning, why, fix }]) => [`\`${code}\``, severity, meaning, why, fix]);
   return markdownTable(['code', 'severity', 'what', 'why', 'what to write'], rows);
+}
+
+function namesOf(areOlder: boolean): string {
+  return minors.flatMap(({ minor, isOnlyForAdoption = false }) => (isOnlyForAdoption === areOlder ? [minor] : [])).join(', ');
 }
