@@ -3,6 +3,7 @@ import { certificateKey, fileKey } from '../../facts/keys.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import { isOrdinaryInCertificates } from '../../rules/evidence/ordinary-words.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
 import type { StepHandle } from '../board/step-handle.ts';
@@ -21,7 +22,10 @@ const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 
 /** Drafts the endpoint's name in all certificates, then the proxies, then a proof on each node that its proxy works. Nothing uses the endpoint yet. */
 export function planEndpoint({ planning, nodes, controlPlanes }: Adoption, turns: Turns): void {
-  for (const { context } of controlPlanes) planName(planning, context, turns);
+  for (const { context, found } of controlPlanes) {
+    const ofOthers = controlPlanes.flatMap((other) => (other.found === found ? [] : [other.found.name, other.found.address]));
+    planName(planning, context, ofOthers, turns);
+  }
   const needs = turns.needs();
   turns.waitFor(
     ...nodes.map(({ context, found }) => {
@@ -37,25 +41,28 @@ export function withoutWorkerPort(context: NodeContext): NodeContext {
   return { ...context, wide: { ...context.wide, endpoint } };
 }
 
-function planName(planning: Planning, context: NodeContext, turns: Turns): void {
+/** Kubespray writes the names and addresses of all control planes into each certificate. With them, one could pretend to be another, which `verify` reports. */
+function planName(planning: Planning, context: NodeContext, ofOthers: readonly string[], turns: Turns): void {
   const { board, wide } = planning;
   const { name, address } = context.node;
   const hostId = hostIdOfNode(context);
   const [file, now = []] = [board.read(hostId, fileKey(CERTIFICATE)), board.read(hostId, certificateKey(CERTIFICATE))];
   const names = [wide.endpoint.host, ...wide.certSANs].filter((wanted) => !now.includes(wanted));
-  if (file?.type !== 'file' || names.length === 0) return;
+  const without = ofOthers.filter((other) => now.includes(other) && !isOrdinaryInCertificates(other));
+  if (file?.type !== 'file' || names.length + without.length === 0) return;
   const action = goal({
     kind: 'serving-names',
     names,
+    ...(without.length > 0 && { without }),
     certificate: CERTIFICATE,
     key: `${PKI_DIR}/apiserver.key`,
     authority: CLUSTER_CA,
     authorityKey: `${PKI_DIR}/ca.key`,
     was: file.sha256,
-    config: board.texts.add(certificateConfig(planning, context, [...now, ...names])),
+    config: board.texts.add(certificateConfig(planning, context, [...now.filter((each) => !without.includes(each)), ...names])),
     shownAt: `${address.openFor(name)}:${API_SERVER_PORT}`,
   });
-  turns.add({ id: `${name}/serving-certificate`, title: `add ${wide.endpoint.host} to the certificate of the API server`, on: { hostId }, actions: [action] });
+  turns.add({ id: `${name}/serving-certificate`, title: 'change the names in the certificate of the API server', on: { hostId }, actions: [action] });
 }
 
 function planProof({ board, wide, ca }: Planning, context: NodeContext, proxy: StepHandle): StepHandle {

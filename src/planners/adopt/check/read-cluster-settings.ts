@@ -83,11 +83,13 @@ function readNetwork(found: FoundCluster, { networking: { podSubnet, serviceSubn
   notes.keeps('the network plugin, CoreDNS, DNS caches on the nodes, metrics-server and all other add-ons');
 }
 
-/** Names that people may use stay in the certificates, also in those of later control planes. Names of single nodes stay only where they are. */
+/** Names that people may use stay in the certificates, also in those of later control planes. The name of a control plane stays only in its own. */
 function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: FoundConfiguration, notes: Notes): void {
   const certificates = controlPlanesOf(found).flatMap(({ host }) => host.certificates[`${PKI_DIR}/apiserver.crt`] ?? []);
-  const ofNodes = found.nodes.flatMap(({ name, host }) => [
+  const ofNodes = found.nodes.flatMap(({ name, address: own, host }) => [
     name,
+    // Some clouds give it the prefix 32, which floating addresses have too.
+    own,
     host.identity.hostname,
     ...host.addresses.flatMap(({ address, isFloating }) => (isFloating === true ? [] : [address])),
   ]);
@@ -96,8 +98,12 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
   const isOfNode = (name: string): boolean => ofNodes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
   const names = certificates
     .flatMap((each) => [...each.names, ...each.addresses])
+    // An earlier adoption or `audit --fix` has added the name of an endpoint.
+    .filter((name) => !name.endsWith('.kubewright.internal'))
     .filter((name) => name === '127.0.0.1' || !(isOfNode(name) || ofKubeadm.includes(name) || name === service));
   notes.set(['spec', 'controlPlane', 'certSANs'], [...new Set(names)].toSorted());
+  if (certificates.some(({ addresses }) => controlPlanesOf(found).filter(({ address }) => addresses.includes(address)).length > 1))
+    notes.converts('the certificate of each API server loses the names and addresses of the other control planes. --undo does not bring them back');
   notes.converts(`nodes reach the API through a proxy of their own${controlPlaneEndpoint === '' ? '' : `, not through ${controlPlaneEndpoint}`}. Your kubeconfigs keep working`);
 }
 
