@@ -10,6 +10,7 @@ import { keyOf } from '../../planners/adopt/found-keys.ts';
 import { planAdoption } from '../../planners/adopt/plan-adoption.ts';
 import { KEY_SLOT } from '../../planners/adopt/plan-beginning.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
+import { NO_IPSET } from '../../planners/settings/kube-proxy-risks.ts';
 import { count } from '../../util/count.ts';
 import { publishedFor } from '../artifacts/artifact-source.ts';
 import type { ArtifactSource } from '../artifacts/artifact-source.ts';
@@ -56,6 +57,9 @@ async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: Pla
 async function planWith(loaded: LoadedCluster, check: AdoptionCheck, source: ArtifactSource, context: PlanContext): Promise<PlannedCluster> {
   const { cluster, desired } = loaded;
   const { release } = source;
+  // The import replaces the image that kube-proxy has now, and its pods restart.
+  if (cluster.wide.kubeProxyMode === 'ipvs' && release.imageSet !== 'published')
+    throw new AppError('refused', 'kube-proxy would not work with these images; nothing was changed', { details: [NO_IPSET], hint: 'run the command with another --source' });
   const obtained = await obtain(loaded, check.found, source, context);
   const [key] = controlPlanesOf(check.found).flatMap((node) => keyOf(node) ?? []);
   const given = new Map([...operatorSecrets(cluster), ...(key === undefined ? [] : [[KEY_SLOT.slot, Buffer.from(key.secret)] as const])]);

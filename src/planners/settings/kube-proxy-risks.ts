@@ -20,3 +20,5 @@ export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly stri
     ...ifSo(from === 'ipvs', 'services will choose their pods at random, whatever scheduler IPVS had'),
   ];
 }
+
+export const NO_IPSET = 'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. Use the published images, or the mode nftables';

@@ -1,12 +1,10 @@
 import { configuredModeKey } from '../../../facts/kube-proxy-state.ts';
 import { after, ofNodes, unrefused } from '../../board/step-handle.ts';
-import { modeRisks } from '../../settings/kube-proxy-risks.ts';
+import { NO_IPSET, modeRisks } from '../../settings/kube-proxy-risks.ts';
 import { planKubeProxyMode } from '../../settings/plan-kube-proxy-mode.ts';
 import { isSwitching } from '../../settings/plan-kube-proxy.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
-
-const NO_IPSET = 'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. Use the published images, or the mode nftables';
 
 /** Comes after the add-ons, because the network plugin may take over the services. Nodes that join afterwards start with the new mode. */
 export function switchKubeProxy(
