@@ -15,10 +15,13 @@ const MOST_FULL = 0.95;
 const OWN_STATUS = `ask() { status=$(${etcdctl('endpoint', 'status', '-w', 'json')}); }
 of() { printf '%s' "$status" | sed -n "s/.*\\"$1\\":\\([0-9]*\\).*/\\1/p"; }`;
 
-/** Also defines `others`, which prints the other started voters. The JSON has the 64 bit member IDs in decimal, and the list has them in hexadecimal. */
+/**
+ * Also defines `others`, which prints the other started voters. The JSON has the 64 bit member IDs in decimal, and the list has them in hexadecimal. Before its
+ * adoption, a member has another name than its node.
+ */
 const leadership = (node: string): string => `export KW_NODE=${quote(node)}
 ${OWN_STATUS}
-others() { ${etcdctl('member', 'list')} | awk -F', ' '$3 != ENVIRON["KW_NODE"] && $2 == "started" && $6 == "false" {print $1}'; }
+others() { ${etcdctl('member', 'list')} | awk -F', ' -v own="$(printf %x "$(of member_id)")" '$1 != own "" && $3 != ENVIRON["KW_NODE"] && $2 == "started" && $6 == "false" {print $1}'; }
 leads() { [ "$(of member_id)" = "$(of leader)" ]; }`;
 
 /** Moves etcd's leadership to another started voter. A member that does not answer does not lead, and its restart may be the repair. */

@@ -129,6 +129,7 @@ function planBalancer(board: DraftBoard, { context }: RecordedNode, turns: Turns
   const actions = [
     ...apiProxyFiles(apiProxyOf(withoutWorkerPort(context))).map((file) => write(file.path, { ...file, owner: 'root:root' })),
     goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
+    means({ kind: 'balancer-absent' }),
     ...manifests,
     means({ kind: 'endpoint-answers', host: context.wide.endpoint.host, port: API_SERVER_PORT, authority: board.texts.add(ca.text ?? '') }),
   ];
