@@ -10,7 +10,7 @@ import { mustKubewright } from '../lab-support/kubewright.ts';
 import { ask } from '../lab-support/on-machine.ts';
 import { kubectl } from '../lab-support/operator-kubectl.ts';
 
-const lab = testAdoption(KUBESPRAY_LAB, buildLikeKubespray);
+const lab = testAdoption(KUBESPRAY_LAB, buildLikeKubespray, ['/proxy', '/move-etcd', '/kube-apiserver', '/kubelet', '/replace-balancer']);
 const { file, directory } = lab;
 const UNATTENDED = ['-f', file, '--yes', '--source', 'go'];
 const oldSecret = (): Promise<string> => kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}');
@@ -35,6 +35,6 @@ it('backs up and restores, and a Secret from before the adoption stays readable'
   writeFileSync(identity, key, { mode: 0o600 });
   const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
   const { name } = (parse(readFileSync(file, 'utf8')) as { readonly metadata: { readonly name: string } }).metadata;
-  await mustKubewright(['restore', (JSON.parse(made.stdout) as { readonly path: string }).path, '--identity', identity, '--allow', `replace=${name}`, ...UNATTENDED]);
+  await mustKubewright(['restore', (JSON.parse(made.stdout) as { readonly path: string }).path, '--identity', identity, '--allow', `restore=${name},replace=${name}`, ...UNATTENDED]);
   expect(await oldSecret()).toBe(btoa('kept'));
 });

@@ -9,8 +9,8 @@ import { clearLab, raiseLab } from '../test-lab.ts';
 import type { Machine, TestLab } from '../test-lab.ts';
 import { hostFlags, layoutOf, settleForeign, workloadContainers } from './foreign-cluster.ts';
 
-/** The run is killed when one of these steps starts, one after another. */
-const KILLED_AT = ['/images', '/serving-certificate', '/kube-controller-manager', '/kubelet', 'cluster/record-settings'];
+/** Every layout has these steps, also after an undo, which leaves images and certificates. */
+const COMMON_STEPS = ['/prepare', '/proxy', '/kube-controller-manager', '/kubelet', 'cluster/record-settings'];
 
 /** What the tests of one lab share. */
 export interface AdoptedLab {
@@ -22,8 +22,8 @@ export interface AdoptedLab {
 
 const stepsOf = (stdout: string): readonly string[] => (JSON.parse(stdout) as { readonly steps: readonly { readonly id: string }[] }).steps.map(({ id }) => id);
 
-/** Defines the tests for a cluster that `build` makes: adopt, undo, adopt with kills, finish, and add a node. */
-export function testAdoption(lab: TestLab, build: (machines: readonly Machine[]) => Promise<void>): AdoptedLab {
+/** Defines the tests for a cluster that `build` makes: adopt, undo, adopt with kills, finish, and add a node. A run is killed when one of `killedAt` starts. */
+export function testAdoption(lab: TestLab, build: (machines: readonly Machine[]) => Promise<void>, killedAt = COMMON_STEPS): AdoptedLab {
   const directory = scratchDirectory();
   const state: AdoptedLab = { file: join(directory, 'cluster.yaml'), directory, machines: [], operator: { program: '', kubeconfig: '' } };
   const adopt = ['adopt', '-f', state.file, '--yes', '--source', 'go', '--allow', 'adopt-untried,api-pause'];
@@ -54,7 +54,7 @@ export function testAdoption(lab: TestLab, build: (machines: readonly Machine[])
   });
 
   it('continues after five kills, and no workload notices any of it', async () => {
-    for (const step of KILLED_AT) await killAt(adopt, step);
+    for (const step of killedAt) await killAt(adopt, step);
     await mustKubewright(adopt);
     expect(await workloadContainers(state.operator)).toEqual(before.containers);
     expect((await reportOfClient(state.operator)).failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs)).toEqual([]);
@@ -71,10 +71,9 @@ export function testAdoption(lab: TestLab, build: (machines: readonly Machine[])
   return state;
 }
 
-/** A step that an earlier run has finished, or that the plan does not need, kills nothing. */
 async function killAt(words: readonly string[], step: string): Promise<void> {
   const onLine = (line: string): void => void (line.includes('"step.started"') && line.includes(`${step}"`) && child.kill('SIGKILL'));
   const { child, ended } = startKubewright([...words, '-o', 'json'], { onLine });
   const { exitCode, stderr } = await ended;
-  expect([null, 0], stderr).toContain(exitCode);
+  expect(exitCode, `${step}: ${stderr}`).toBeNull();
 }
