@@ -17,6 +17,7 @@ import { readKubelets } from '../../planners/adopt/check/read-kubelets.ts';
 import { readRuntimes } from '../../planners/adopt/check/read-runtime.ts';
 import { controlPlanesOf } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster } from '../../planners/adopt/found-cluster.ts';
+import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { Consent } from '../consents/consents.ts';
@@ -62,7 +63,8 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   const all: readonly FindingJson[] = [
     ...notes.findings().map(({ repair: _repair, ...finding }) => finding),
     ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found)]),
-    ...(preflight?.findings ?? []),
+    // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
+    ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...findings,
   ];
   const open = all.filter(({ severity, code, node }) => severity === 'warning' && !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)));
