@@ -10,6 +10,8 @@ import { entryRestoredKind } from './kinds/entry-restored.ts';
 import { entryServerKind } from './kinds/entry-server.ts';
 import { etcdCertificatesKind } from './kinds/etcd-certificates.ts';
 import { kubeletReportingKind } from './kinds/kubelet-reporting.ts';
+import { etcdJoinedKind, etcdLearnerAbsentKind } from './kinds/etcd-joined.ts';
+import { etcdLeadTakenKind } from './kinds/etcd-lead-taken.ts';
 import { etcdPodKind, etcdUnitKind } from './kinds/etcd-switched.ts';
 import { adminLoginKind } from './kinds/admin-login.ts';
 import { apiClientsRestartedKind } from './kinds/api-clients-restarted.ts';
@@ -128,6 +130,9 @@ export const registry = {
   'entry-restored': entryRestoredKind,
   'entry-server': entryServerKind,
   'etcd-certificates': etcdCertificatesKind,
+  'etcd-joined': etcdJoinedKind,
+  'etcd-lead-taken': etcdLeadTakenKind,
+  'etcd-learner-absent': etcdLearnerAbsentKind,
   'etcd-pod': etcdPodKind,
   'etcd-unit': etcdUnitKind,
   'kubelet-reporting': kubeletReportingKind,

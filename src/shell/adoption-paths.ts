@@ -6,6 +6,9 @@ export const ADOPTION_RECORD = `${ADOPTION_DIR}/record.json`;
 /** The ledger that `audit --fix` had started. While it is here, the node's ledger has only the changes of the adoption. */
 export const EARLIER_LEDGER = `${ADOPTION_DIR}/ledger.jsonl`;
 
+/** This node has changed the members of etcd, so the adoption cannot be undone. On a control plane that had no member, it also shows that the data is kubewright's. */
+export const ETCD_MOVE_MARK = `${ADOPTION_DIR}/etcd-moves`;
+
 /** The copy of a static pod's manifest from before the adoption. */
 export const keptManifest = (path: string): string => `${ADOPTION_DIR}/${path.slice(path.lastIndexOf('/') + 1)}`;
 

@@ -1,4 +1,4 @@
-import { etcdctl } from './kubectl.ts';
+import { etcdctl, etcdctlAt } from './kubectl.ts';
 import { quote } from './quote.ts';
 import { timeFlag } from './time-limit.ts';
 
@@ -31,6 +31,11 @@ if ask && leads; then
     if ${etcdctl('move-leader')} "$id"; then break; fi
   done
 fi`;
+
+/** Lets the member on this node lead, if the one with this ID does. Only the leader accepts that request. If it fails, the others elect one later. */
+export const takeLeadShell = (id: string, server: string): string => `${OWN_STATUS}
+ask
+[ "$(printf %x "$(of leader)")" != ${quote(id)} ] || ${etcdctlAt([server], 'move-leader')} "$(printf %x "$(of member_id)")" || :`;
 
 /** Whether the member on this node answers. Unlike `endpoint health`, this also works while there is an alarm. */
 const ANSWERS = `answers() { ${etcdctl('get', 'kubewright')} > /dev/null 2>&1; }`;

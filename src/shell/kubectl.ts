@@ -33,15 +33,26 @@ export const OWN_API_SERVER = `kubectl() {
   if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
 }`;
 
-const ETCD_ACCESS = ['--endpoints=https://127.0.0.1:2379', `--cacert=${ETCD_PKI}/ca.crt`, `--cert=${ETCD_PKI}/healthcheck-client.crt`, `--key=${ETCD_PKI}/healthcheck-client.key`];
+/** The etcd member on the same node. */
+export const OWN_MEMBER = 'https://127.0.0.1:2379';
+const ETCD_LOGIN = [`--cacert=${ETCD_PKI}/ca.crt`, `--cert=${ETCD_PKI}/healthcheck-client.crt`, `--key=${ETCD_PKI}/healthcheck-client.key`];
 const [DIAL_SECONDS, COMMAND_SECONDS] = [2, 4];
 
 /** An etcdctl command line for the shell of a control plane. It asks the etcd member on the same node. */
 export function etcdctl(...words: readonly Word[]): string {
-  return command('etcdctl', ...ETCD_ACCESS, timeFlag('--dial-timeout', DIAL_SECONDS), timeFlag('--command-timeout', COMMAND_SECONDS), ...words);
+  return etcdctlAt([OWN_MEMBER], ...words);
+}
+
+/** The same for members at these URLs. Only an adoption asks others, while control planes have no members yet. */
+export function etcdctlAt(servers: readonly string[], ...words: readonly Word[]): string {
+  return command('etcdctl', `--endpoints=${servers.join(',')}`, ...ETCD_LOGIN, timeFlag('--dial-timeout', DIAL_SECONDS), timeFlag('--command-timeout', COMMAND_SECONDS), ...words);
 }
 
 /** The same without the user's factor for time limits: for programs that stay on a node, and for plans. */
 export function fixedEtcdctl(...words: readonly string[]): string {
-  return command('etcdctl', ...ETCD_ACCESS, `--dial-timeout=${DIAL_SECONDS}s`, `--command-timeout=${COMMAND_SECONDS}s`, ...words);
+  return fixedEtcdctlAt(OWN_MEMBER, ...words);
+}
+
+export function fixedEtcdctlAt(server: string, ...words: readonly string[]): string {
+  return command('etcdctl', `--endpoints=${server}`, ...ETCD_LOGIN, `--dial-timeout=${DIAL_SECONDS}s`, `--command-timeout=${COMMAND_SECONDS}s`, ...words);
 }

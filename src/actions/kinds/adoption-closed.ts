@@ -1,5 +1,5 @@
 import { fileKey } from '../../facts/keys.ts';
-import { KUBERNETES_DIR, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { ETCD_DATA, KUBERNETES_DIR, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD, EARLIER_LEDGER, ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
@@ -12,6 +12,8 @@ export interface AdoptionClosedAction {
   readonly how: 'finished' | 'undone';
   /** etcd ran as a unit, whose files go. */
   readonly hadEtcdUnit: boolean;
+  /** A worker whose member was removed. Its copy of all Secrets and the key of etcd's CA go too. */
+  readonly hasLeftEtcd?: true;
 }
 
 const UNITS = '/etc/systemd/system';
@@ -24,6 +26,8 @@ const OF_KUBESPRAY = [
 const OF_ETCD_UNIT = [`${UNITS}/${ETCD_UNIT}`, '/etc/etcd.env', '/usr/local/bin/etcd', '/usr/local/bin/etcdctl.sh'];
 /** Kubespray's certificates for etcd. Pods may mount them, so they stay until the node leaves. */
 const OLD_ETCD_PKI = '/etc/ssl/etcd';
+
+const OF_MEMBER = [`${ETCD_DATA}/member`, `${OLD_ETCD_PKI}/ssl/ca-key.pem`];
 
 /** The switch goes last, because it keeps the unit from starting. */
 const REMOVE_ETCD_UNIT = `systemctl disable -q ${ETCD_UNIT} 2> /dev/null || :
@@ -48,12 +52,13 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
 sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
 for copy in ${BACKUP_DIR}/*; do grep -qF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} || rm -rf "$copy"; done`;
 
-function finishShell({ hadEtcdUnit }: AdoptionClosedAction): readonly string[] {
+function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readonly string[] {
   return [
     'umask 077',
     `systemctl disable -q --now ${RENEWAL}.timer 2> /dev/null || :`,
     command('rm', '-f', ...OF_KUBESPRAY),
     ...(hadEtcdUnit ? [REMOVE_ETCD_UNIT] : []),
+    ...(hasLeftEtcd === true ? [command('rm', '-rf', ...OF_MEMBER)] : []),
     'systemctl daemon-reload',
     // Kubespray gives them to the user kube, who could then start any static pod.
     `for owned in ${KUBERNETES_DIR} ${MANIFESTS_DIR} /opt/cni /etc/cni; do [ ! -d "$owned" ] || find "$owned" -maxdepth 2 ! -type l -user kube -exec chown root:root {} + 2> /dev/null || :; done`,
@@ -71,7 +76,9 @@ const UNDO = [
 
 export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
   words: ({ how }) => (how === 'finished' ? 'delete the old units and the copies for --undo, and give the old directories to the cluster' : 'delete the record of the adoption'),
-  details: ({ how, hadEtcdUnit }) => ({ command: command('rm', '-rf', ...(how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : [])] : []), ADOPTION_DIR) }),
+  details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
+    command: command('rm', '-rf', ...(how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])] : []), ADOPTION_DIR),
+  }),
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
   progress: (_action, reading) => {
     const fact = reading.read(fileKey(ADOPTION_RECORD));

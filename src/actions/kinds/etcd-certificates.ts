@@ -1,7 +1,7 @@
 import { fileKey } from '../../facts/keys.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import type { TextRef } from '../../plan/plan.ts';
-import { command } from '../../shell/quote.ts';
+import type { Slot, TextRef } from '../../plan/plan.ts';
+import { command, quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { inputWords } from '../kind.ts';
 import { withFile } from '../predict.ts';
@@ -11,7 +11,8 @@ import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 export interface EtcdCertificatesAction {
   readonly kind: 'etcd-certificates';
   readonly authority: string;
-  readonly authorityKey: string;
+  /** A path on this node, or the key from another one. */
+  readonly authorityKey: string | Slot<'text'>;
   /** kubeadm's configuration. Its `certificatesDir` is `ETCD_WORK_DIR`. */
   readonly config: TextRef;
 }
@@ -19,8 +20,16 @@ export interface EtcdCertificatesAction {
 /** In memory. kubeadm makes the files here, so that the ledger has each before it is in place. */
 export const ETCD_WORK_DIR = '/run/kubewright/etcd-certificates';
 const PHASES = ['etcd-server', 'etcd-peer', 'etcd-healthcheck-client', 'apiserver-etcd-client'];
-const NAMES = ['etcd/ca', 'etcd/server', 'etcd/peer', 'apiserver-etcd-client', 'etcd/healthcheck-client'].flatMap((name) => [`${name}.key`, `${name}.crt`]);
-export const ETCD_CERTIFICATE_FILES: readonly string[] = NAMES.map((name) => `${PKI_DIR}/${name}`);
+/** With external etcd, kubeadm's API server uses this pair already. */
+const CLIENT = 'apiserver-etcd-client';
+const PAIRS = ['etcd/ca', 'etcd/server', 'etcd/peer', CLIENT, 'etcd/healthcheck-client'];
+export const ETCD_CERTIFICATE_FILES: readonly string[] = PAIRS.flatMap((name) => [`${PKI_DIR}/${name}.key`, `${PKI_DIR}/${name}.crt`]);
+
+function placeShell(pair: string): string {
+  const put = (name: string, mode: string): string => `(umask 077; cat $d/${name} > "$KW_IN/new"); kw_put_secret ${PKI_DIR}/${name} ${mode} root:root`;
+  const both = `${put(`${pair}.key`, '600')}\n${put(`${pair}.crt`, '644')}`;
+  return pair === CLIENT ? `if [ ! -s ${PKI_DIR}/${pair}.key ] || [ ! -s ${PKI_DIR}/${pair}.crt ]; then\n${both}\nfi` : both;
+}
 
 export const etcdCertificatesKind: Kind<EtcdCertificatesAction> = {
   words: ({ authority }) => `let kubeadm issue certificates for etcd from ${authority}`,
@@ -37,14 +46,14 @@ export const etcdCertificatesKind: Kind<EtcdCertificatesAction> = {
   script: ({ authority, authorityKey, config }) => ({
     shell: [
       `d=${ETCD_WORK_DIR}; rm -rf $d; (umask 077; mkdir -p $d/etcd); trap 'rm -rf ${ETCD_WORK_DIR}' EXIT`,
-      `${command('cp', '--', authority)} $d/etcd/ca.crt; ${command('cp', '--', authorityKey)} $d/etcd/ca.key`,
+      `${command('cp', '--', authority)} $d/etcd/ca.crt; cp -- ${typeof authorityKey === 'string' ? quote(authorityKey) : inputWords([authorityKey])} $d/etcd/ca.key`,
       `cat ${inputWords([config])} > $d/kubeadm.yaml`,
       `for phase in ${PHASES.join(' ')}; do ${CLEAN_ENVIRONMENT} kubeadm init phase certs $phase --config $d/kubeadm.yaml; done`,
       'openssl verify -CAfile $d/etcd/ca.crt $d/etcd/server.crt $d/etcd/peer.crt $d/apiserver-etcd-client.crt > /dev/null',
-      ...NAMES.map((name) => `(umask 077; cat $d/${name} > "$KW_IN/new"); kw_put_secret ${PKI_DIR}/${name} ${name.endsWith('.key') ? '600' : '644'} root:root`),
+      ...PAIRS.map(placeShell),
       `sync ${ETCD_CERTIFICATE_FILES.join(' ')}`,
     ].join('\n'),
-    inputs: [config],
+    inputs: typeof authorityKey === 'string' ? [config] : [config, authorityKey],
   }),
   predict: (_action, view) => ETCD_CERTIFICATE_FILES.reduce((seen, path) => withFile(seen, path, { type: 'later', after: 'kubeadm' }), view),
 };

@@ -1,7 +1,7 @@
-import { fixedEtcdctl } from '../../shell/kubectl.ts';
+import { OWN_MEMBER, fixedEtcdctlAt } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { OLD_SNAPSHOT_DIR, SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
-import { SNAPSHOT_SECONDS, SNAPSHOT_SHELL } from '../../shell/snapshot-shell.ts';
+import { SNAPSHOT_SECONDS, snapshotShell } from '../../shell/snapshot-shell.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** A snapshot of etcd on the disk of a control plane, before something that only a snapshot can undo. */
@@ -12,6 +12,8 @@ export interface EtcdSavedAction {
   readonly name: string;
   /** Removes the snapshots from before upgrades, except those whose names begin with this. */
   readonly keepsOnly?: string;
+  /** The URL of a member, for a control plane that has none yet. */
+  readonly server?: string;
 }
 
 const pathOf = ({ name }: EtcdSavedAction): string => `${SNAPSHOT_DIR}/${name}.db`;
@@ -24,11 +26,11 @@ rmdir ${OLD_SNAPSHOT_DIR} 2> /dev/null || :`;
 
 export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   words: (action) => `save etcd in ${pathOf(action)} on ${action.node}, and check the snapshot`,
-  details: (action) => ({ command: fixedEtcdctl('snapshot', 'save', pathOf(action)) }),
+  details: (action) => ({ command: fixedEtcdctlAt(action.server ?? OWN_MEMBER, 'snapshot', 'save', pathOf(action)) }),
   probes: () => [],
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
-  script: ({ name, keepsOnly }) => ({
-    shell: ['umask 077', SNAPSHOT_SHELL, `kw_snapshot ${quote(name)}`, ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)])].join('\n'),
+  script: ({ name, keepsOnly, server = OWN_MEMBER }) => ({
+    shell: ['umask 077', snapshotShell(server), `kw_snapshot ${quote(name)}`, ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)])].join('\n'),
     inputs: [],
   }),
 };

@@ -1,17 +1,16 @@
 import { fileKey, unitKey } from '../../facts/keys.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { Content } from '../../plan/plan.ts';
 import { ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
-import { inputWords, inputsOf } from '../kind.ts';
+import { inputsOf } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import type { ComponentHealth } from './component-health.ts';
+import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
-import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 
 // The unit and the static pod run the same member, with the same data and ports. A condition of the unit lets it start only without the manifest. So that
 // one file decides, and exactly one of the two starts after a power cut.
@@ -33,21 +32,15 @@ export interface EtcdUnitAction {
   readonly health: ComponentHealth;
 }
 
-const MANIFEST = manifestPath('etcd');
 const DEADLINE_SECONDS = 180;
 const probes = [
-  { probe: 'file', path: MANIFEST, text: false },
+  { probe: 'file', path: ETCD_MANIFEST, text: false },
   { probe: 'unit', unit: ETCD_UNIT },
 ] as const;
 
-/** `answers`: the member has a quorum and is up to date, because it serves a linearizable read. `own_id` prints its ID. */
-const MEMBER_SHELL = `answers() { ${etcdctl('get', 'kubewright')} > /dev/null 2>&1; }
-own_id() { ${etcdctl('endpoint', 'status', '-w', 'json')} 2> /dev/null | sed -n 's/.*"member_id":\\([0-9]*\\).*/\\1/p'; }`;
-
 /** The kubelet must have ended the pod, or two processes would compete for the data. The unit reports its start only when it has a quorum. */
 const TO_UNIT = `to_unit() {
-  rm -f ${MANIFEST}; sync "$(dirname ${MANIFEST})"
-  has_ended() { ! kw_pids etcd | grep -q . && [ -z "$(crictl pods -q --state Ready --namespace '^kube-system$' --label component=etcd 2> /dev/null)" ]; }
+  rm -f ${ETCD_MANIFEST}; sync "$(dirname ${ETCD_MANIFEST})"
   systemctl is-active -q ${ETCD_UNIT} || kw_until ${DEADLINE_SECONDS} 'the pod of etcd to end' has_ended
   systemctl start --no-block ${ETCD_UNIT}
   kw_until ${DEADLINE_SECONDS} '${ETCD_UNIT} to answer' answers || { journalctl -u ${ETCD_UNIT} --no-pager -n 5 2>&1 | cut -c 1-400; exit 1; }
@@ -56,25 +49,21 @@ const TO_UNIT = `to_unit() {
 const awaitServer = (health: ComponentHealth): string => `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
 
 function toPodShell({ node, image, config, health }: EtcdPodAction): string {
-  return `${MEMBER_SHELL}
+  return `${ETCD_POD_SHELL}
 ${TO_UNIT}
 ${FREE_ETCD_SHELL}
-(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml"; mkdir -p "$KW_IN/dry")
-${CLEAN_ENVIRONMENT} KUBEADM_INIT_DRYRUN_DIR="$KW_IN/dry" kubeadm init phase etcd local --dry-run --config "$KW_IN/kubeadm.yaml" > /dev/null
-KW_IMAGE=${quote(image)} awk '$1 == "image:" { print substr($0, 1, index($0, "image:") + 6) ENVIRON["KW_IMAGE"]; next } { print }' "$(find "$KW_IN/dry" -name etcd.yaml)" > "$KW_IN/new"
-crictl inspecti -q ${quote(image)} > /dev/null
+${etcdManifestShell(config, image)}
 systemctl daemon-reload
 id=$(own_id); [ -n "$id" ] || { echo 'the etcd member does not answer, so kubewright leaves it as it is'; exit 1; }
 is_renamed() {
   kw_free_etcd
   answers && [ "$(own_id)" = "$id" ] && ${etcdctl('member', 'list')} | awk -F', ' '{ print $3 }' | grep -qxF ${quote(node)}
 }
-beside=$(dirname ${MANIFEST})/.etcd.yaml.kubewright-new
-(umask 077; cat "$KW_IN/new" > "$beside"); kw_label "$beside"; sync "$beside"; rm -f "$KW_IN/new"
+keep_draft
 systemctl stop ${ETCD_UNIT}
-if ! mv -fT "$beside" ${MANIFEST} || ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
+if ! mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST} || ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
   echo 'etcd does not work as a static pod. kubewright starts ${ETCD_UNIT} again. The messages of the pod:'
-  for c in $(crictl ps -a -q -l --name '^etcd$'); do crictl logs --tail 3 "$c" 2>&1 | cut -c 1-400; done
+  last_words
   to_unit
   exit 1
 fi
@@ -94,26 +83,26 @@ export const etcdPodKind: Kind<EtcdPodAction> = {
   disrupts: () => ['etcd'],
   probes: () => probes,
   progress: (_action, reading) => {
-    const fact = reading.read(fileKey(MANIFEST));
+    const fact = reading.read(fileKey(ETCD_MANIFEST));
     if (fact.state !== 'known') return 'unknown';
     return fact.value.type === 'absent' ? 'absent' : 'done';
   },
   lasts: () => ({ mostSeconds: 3 * DEADLINE_SECONDS }),
   script: (action) => ({ shell: toPodShell(action), inputs: inputsOf(action.config) }),
-  predict: (_action, view) => withUnit(withFile(view, MANIFEST, { type: 'later', after: 'kubeadm' }), 'inactive'),
+  predict: (_action, view) => withUnit(withFile(view, ETCD_MANIFEST, { type: 'later', after: 'kubeadm' }), 'inactive'),
 };
 
 export const etcdUnitKind: Kind<EtcdUnitAction> = {
   words: () => `remove the static pod of etcd, and start ${ETCD_UNIT} with the same data`,
-  details: () => ({ command: `rm ${MANIFEST}\nsystemctl start ${ETCD_UNIT}`, restarts: 'etcd' }),
+  details: () => ({ command: `rm ${ETCD_MANIFEST}\nsystemctl start ${ETCD_UNIT}`, restarts: 'etcd' }),
   disrupts: () => ['etcd'],
   probes: () => probes,
   progress: (_action, reading) => {
-    const [manifest, unit] = [reading.read(fileKey(MANIFEST)), reading.read(unitKey(ETCD_UNIT))];
+    const [manifest, unit] = [reading.read(fileKey(ETCD_MANIFEST)), reading.read(unitKey(ETCD_UNIT))];
     if (manifest.state !== 'known' || unit.state !== 'known') return 'unknown';
     return manifest.value.type === 'absent' && unit.value.active === 'active' ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: 3 * DEADLINE_SECONDS }),
-  script: ({ health }) => ({ shell: [MEMBER_SHELL, TO_UNIT, `systemctl cat ${ETCD_UNIT} > /dev/null`, 'to_unit', awaitServer(health)].join('\n'), inputs: [] }),
-  predict: (_action, view) => withUnit(withFile(view, MANIFEST, { type: 'absent' }), 'active'),
+  script: ({ health }) => ({ shell: [ETCD_POD_SHELL, TO_UNIT, `systemctl cat ${ETCD_UNIT} > /dev/null`, 'to_unit', awaitServer(health)].join('\n'), inputs: [] }),
+  predict: (_action, view) => withUnit(withFile(view, ETCD_MANIFEST, { type: 'absent' }), 'active'),
 };

@@ -59,6 +59,9 @@ it('says each action of an adoption in words', () => {
     restore kubeconfig.conf of ConfigMap kube-system/kube-proxy
     point kubeconfig.conf of ConfigMap kube-system/kube-proxy to https://api.demo.kubewright.internal:7443
     let kubeadm issue certificates for etcd from /etc/ssl/etcd/ssl/ca.pem
+    add an etcd member on cp-2 as a learner, and give it a vote when it has caught up
+    take over the leadership of etcd, if https://10.0.0.31:2379 has it
+    remove the etcd learner that an interrupted run has left on cp-2, with its data
     stop etcd.service, and run its member as a static pod with the name cp-2
     remove the static pod of etcd, and start etcd.service with the same data
     wait until the kubelet of w-1 reports that it is Ready

@@ -89,10 +89,10 @@ export interface ReadFilesAction {
   readonly pin?: { readonly path: string; readonly slot: Slot<'text'> };
 }
 
-/** Recognises files by the names that kubeadm gives them. */
+/** Recognises files by the names that kubeadm and Kubespray give them. */
 function valueOfFile(path: string): ReportedKind {
   if (path === ENCRYPTION_CONFIG) return 'encryption-config';
-  if (path.endsWith('.key')) return 'private-key';
+  if (path.endsWith('.key') || path.endsWith('-key.pem')) return 'private-key';
   return path.endsWith('.pub') ? 'public-keys' : 'certificates';
 }
 

@@ -148,8 +148,8 @@ export class FakeRoot {
   }
 
   /** Like `run`, but lets a server in this process answer meanwhile. */
-  async runBeside(actions: readonly Planned<Action>[]): Promise<CompiledRun> {
-    const child = spawn('sh', this.#prepare(actions, {}), { ...this.#options, stdio: ['ignore', 'pipe', 'ignore'] });
+  async runBeside(actions: readonly Planned<Action>[], values: Readonly<Record<string, string>> = {}): Promise<CompiledRun> {
+    const child = spawn('sh', this.#prepare(actions, values), { ...this.#options, stdio: ['ignore', 'pipe', 'ignore'] });
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));
     const [status] = (await once(child, 'close')) as [number | null];

@@ -6,6 +6,7 @@ import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { adoptionProbes } from '../../planners/adopt/adoption-probes.ts';
+import { checkEtcdMove, checkMembership, moveWarnings } from '../../planners/adopt/check/check-etcd-move.ts';
 import { checkEtcd, checkMembers } from '../../planners/adopt/check/check-etcd.ts';
 import { checkMachines, checkNodes } from '../../planners/adopt/check/check-nodes.ts';
 import { compareSettings } from '../../planners/adopt/check/compare-settings.ts';
@@ -15,7 +16,8 @@ import { readFlags } from '../../planners/adopt/check/read-flags.ts';
 import { readKubeProxy } from '../../planners/adopt/check/read-kube-proxy.ts';
 import { readKubelets } from '../../planners/adopt/check/read-kubelets.ts';
 import { readRuntimes } from '../../planners/adopt/check/read-runtime.ts';
-import { controlPlanesOf } from '../../planners/adopt/found-cluster.ts';
+import { isMemberOf, membersOf } from '../../planners/adopt/etcd-move.ts';
+import { controlPlanesOf, hasEtcdUnit } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster } from '../../planners/adopt/found-cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
@@ -27,7 +29,7 @@ import type { SettleContext } from '../look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../refusals/refuse-foreign-cluster.ts';
 import { completeFile } from './complete-file.ts';
 import type { CompletedFile } from './complete-file.ts';
-import { lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
+import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -57,11 +59,12 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   checkNodes(found, notes);
   const hasOtherNodes = notes.findings().length > 0;
   const isResumed = isContinued(given, found, snapshot);
+  checkMembership(found, notes);
   const { loaded, findings } = isResumed ? { loaded: given, findings: [] } : readCluster(given, { found, snapshot }, notes);
   // Preflight would take the machines of other nodes for new ones.
-  const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, snapshot, context, [])).report;
+  const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
   const all: readonly FindingJson[] = [
-    ...notes.findings().map(({ repair: _repair, ...finding }) => finding),
+    ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
     ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found)]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
@@ -95,6 +98,7 @@ function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found
   const held = configurationOf(found);
   checkMachines(found, given.cluster.wide.endpoint.port, notes);
   checkMembers(found, notes);
+  checkEtcdMove(found, notes);
   checkEtcd(found, presumedRelease(plainVersion(found.facts.version)), notes);
   if (held === undefined) {
     notes.reject('adopt-setting', 'ConfigMap kube-system/kubeadm-config is missing or cannot be read', {
@@ -113,10 +117,9 @@ function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found
 }
 
 /** The warning for clusters whose other control planes cannot serve while one restarts. */
-function pauses(found: Pick<FoundCluster, 'nodes'>): readonly FindingJson[] {
-  const { length } = controlPlanesOf(found);
-  if (length > 2) return [];
-  const evidence = [length === 1 ? 'the cluster has one control plane' : 'two members of etcd have no majority while one of them restarts'];
+function pauses(found: FoundCluster): readonly FindingJson[] {
+  const evidence = pauseReasons(found);
+  if (evidence.length === 0) return [];
   return [
     {
       code: API_PAUSE,
@@ -127,4 +130,11 @@ function pauses(found: Pick<FoundCluster, 'nodes'>): readonly FindingJson[] {
       fix: `choose a quiet time, and add --allow ${API_PAUSE}`,
     },
   ];
+}
+
+function pauseReasons(found: FoundCluster): readonly string[] {
+  const controlPlanes = controlPlanesOf(found);
+  if (controlPlanes.length <= 2) return [controlPlanes.length === 1 ? 'the cluster has one control plane' : 'two members of etcd have no majority while one of them restarts'];
+  const old = membersOf(found).filter((member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)));
+  return old.length === 1 && controlPlanes.some(hasEtcdUnit) ? ['all API servers use one member of etcd, which restarts before they use the new ones'] : [];
 }

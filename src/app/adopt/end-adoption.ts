@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { recordOn, recordProbe } from '../../facts/adoption/adoption-record.ts';
+import { hasMovedEtcd, recordOn, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { planFinish } from '../../planners/adopt/plan-finish.ts';
@@ -24,6 +24,9 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
   const look = await lookAtAll(cluster, undoProbes, context);
   const state = adoptionStateOf(look.facts);
   if (state === 'finishing' || state === 'finished') refuse('adopt --finish has ended the way back', 'keep the cluster with kubewright, or build a new one');
+  const moved = knownHosts(look.snapshot).flatMap(([name, host]) => (hasMovedEtcd(host) ? [name] : []));
+  if (moved.length > 0)
+    refuse(`${moved.join(', ')} changed the members of etcd, which cannot be undone`, state === 'converted' ? 'run kubewright adopt --finish' : 'continue with kubewright adopt');
   refuseMissingNodes(loaded, look);
   // Before these states and after them, a node may have no record.
   const lost = knownHosts(look.snapshot).filter(([, host]) => recordOn(host) === undefined && (state === 'begun' || state === 'converted'));

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import { minorOf } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
+import type { Host } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { configurationOf } from '../../planners/adopt/check/read-cluster-settings.ts';
 import { isClusterName } from '../../spec/value-forms.ts';
@@ -15,7 +16,11 @@ import { readCluster } from '../look/observe-fleet.ts';
  */
 export async function fileFromHost(host: AuditHost, access: Omit<AuditAccess, 'sudoPassword'>, signal: AbortSignal): Promise<string> {
   await using open = openAuditHosts([host], access, signal);
-  const [machine] = open.reach.given;
+  return await fileFromMachine(open.reach.given[0], host, access, signal);
+}
+
+/** The same for a machine that is open already. */
+export async function fileFromMachine(machine: Host | undefined, host: AuditHost, access: Omit<AuditAccess, 'sudoPassword'>, signal: AbortSignal): Promise<string> {
   const seen = machine && (await readCluster(toHostId(host.address), machine, signal));
   if (seen?.state !== 'known')
     throw new AppError(seen?.state === 'unreachable' ? 'host-unreachable' : 'cluster-unreachable', `${host.address} does not answer for a cluster: ${seen?.why ?? ''}`, {

@@ -14,11 +14,14 @@ import type { Cluster } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { FILE_FLAGS } from '../../model/control-plane-files.ts';
 import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
+import { parseReported } from '../../model/reported.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { movesEtcd, withEtcdParts } from '../../planners/adopt/etcd-move.ts';
 import { controlPlanesOf, hasEtcdUnit } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../../planners/adopt/found-cluster.ts';
 import { peerURLOf } from '../../planners/deploy/planning.ts';
+import { OWN_MEMBER } from '../../shell/kubectl.ts';
 import { count } from '../../util/count.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
@@ -59,9 +62,10 @@ function requestFor(host: HostFacts): SurveyRequest {
   const named = [...Object.values(FILE_FLAGS), { component: 'apiServer', flag: ENCRYPTION_FLAG } as const];
   const paths = [kubeletConfigPath(host), ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? [])];
   const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) => fileOf(host, 'kube-apiserver', flag));
+  const servers = parseReported('servers', valueOf(componentOf(host, 'kube-apiserver'), 'etcd-servers') ?? '')?.split(',') ?? [OWN_MEMBER];
   return {
     paths: [...new Set(paths.filter((path) => path.startsWith('/')))],
-    etcdLogin: ca === undefined || certificate === undefined || key === undefined ? undefined : [ca, certificate, key],
+    etcd: ca === undefined || certificate === undefined || key === undefined ? undefined : { login: [ca, certificate, key], servers },
   };
 }
 
@@ -83,10 +87,20 @@ export async function surveyNodes({ nodes }: Pick<Cluster, 'nodes'>, { snapshot 
  */
 export function withSurveys({ snapshot, facts }: WholeLook, surveyed: readonly FoundNode[]): { readonly snapshot: Snapshot; readonly found: FoundCluster } {
   const hosts = new Map(knownHosts(snapshot));
-  const nodes = surveyed.map((node) => ({ ...node, host: hosts.get(toHostId(node.name)) ?? node.host }));
-  const answers = controlPlanesOf({ nodes }).map(({ survey }) => survey.members);
+  const seen = surveyed.map((node) => ({ ...node, host: hosts.get(toHostId(node.name)) ?? node.host }));
+  const answers = controlPlanesOf({ nodes: seen }).map(({ survey }) => survey.members);
   const members = answers.find(({ state }) => state === 'known') ?? answers[0] ?? facts.etcdMembers;
+  const nodes = withEtcdParts(seen, members.state === 'known' ? members.value : []);
   const nameOf = (peerURLs: readonly string[]): string | undefined => nodes.find((node) => hasEtcdUnit(node) && peerURLs.includes(peerURLOf(node.address)))?.name;
   const etcdMembers = members.state === 'known' ? known(members.value.map((member) => ({ ...member, name: nameOf(member.peerURLs) ?? member.name }))) : members;
   return { snapshot: { ...snapshot, cluster: known({ ...facts, etcdMembers }) }, found: { facts: { ...facts, etcdMembers }, nodes } };
+}
+
+/** The look as it will be after etcd has moved. Preflight takes a control plane without a member of its own for the remains of another cluster. */
+export function afterEtcdMove(snapshot: Snapshot, found: FoundCluster): Snapshot {
+  if (!movesEtcd(found)) return snapshot;
+  const controlPlanes = controlPlanesOf(found);
+  const members = controlPlanes.map(({ name, address }) => ({ id: '', name, peerURLs: [peerURLOf(address)], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false }));
+  const hosts = Object.fromEntries(controlPlanes.map(({ name, host }) => [name, known({ ...host, hasEtcdData: true })]));
+  return { hosts: { ...snapshot.hosts, ...hosts }, cluster: known({ ...found.facts, etcdMembers: known(members) }) };
 }

@@ -1,10 +1,13 @@
 import type { ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { hasMovedEtcd } from '../../facts/adoption/adoption-record.ts';
 import { NO_FEATURES, withAsked } from '../../model/features.ts';
 import { partsOf } from '../../parts/parts-of.ts';
 import { adoptionProbes } from '../../planners/adopt/adoption-probes.ts';
+import { unreachedMembers } from '../../planners/adopt/check/check-etcd-move.ts';
 import { etcdImageFor } from '../../planners/adopt/etcd-image.ts';
-import { controlPlanesOf, hasEtcdUnit } from '../../planners/adopt/found-cluster.ts';
+import { movesEtcd } from '../../planners/adopt/etcd-move.ts';
+import { controlPlanesOf, etcdVersionsOf, getsEtcdPod } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster } from '../../planners/adopt/found-cluster.ts';
 import { keyOf } from '../../planners/adopt/found-keys.ts';
 import { planAdoption } from '../../planners/adopt/plan-adoption.ts';
@@ -30,6 +33,10 @@ import { lookAtAll, withSurveys } from './look-for-adoption.ts';
 export interface PlannedAdoption extends PlannedCluster {
   /** What is converted, and what stays. */
   readonly report: ReportJson;
+  /** False if etcd moves to other machines, or has moved. */
+  readonly hasWayBack: boolean;
+  /** Members of etcd that the plan removes, and that the user must stop. */
+  readonly unreachedMembers: readonly string[];
 }
 
 /** Checks the cluster and plans its conversion. Changes nothing. Throws `refused` with the report of the check. */
@@ -39,7 +46,8 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanCon
   const loaded = await passed(check, context);
   const sources = context.artifacts === undefined ? await lockedSources(loaded, context) : { last: context.artifacts, withNewLock: (planned: PlannedCluster) => planned };
   const planned = sources.withNewLock(await planWith(loaded, check, sources.last, context));
-  return { ...planned, report: check.report };
+  const { found, report } = check;
+  return { ...planned, report, hasWayBack: !movesEtcd(found) && !found.nodes.some(({ host }) => hasMovedEtcd(host)), unreachedMembers: unreachedMembers(found) };
 }
 
 async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: PlanContext): Promise<LoadedCluster> {
@@ -78,11 +86,10 @@ async function planWith(loaded: LoadedCluster, check: AdoptionCheck, source: Art
 }
 
 async function obtain({ cluster }: LoadedCluster, found: FoundCluster, source: ArtifactSource, { onProgress }: PlanContext): Promise<PlannedCluster['obtained']> {
-  const units = found.nodes.filter(hasEtcdUnit);
-  const image = units[0] === undefined ? 'etcd' : etcdImageFor(units[0].survey.etcdVersions, source.release);
+  const image = found.nodes.some(getsEtcdPod) ? etcdImageFor(etcdVersionsOf(found), source.release) : 'etcd';
   if (image === undefined)
     throw new AppError('refused', 'kubewright has no image for the etcd that runs, or no member answers; nothing was changed', {
-      hint: `check etcd.service on ${units[0]?.name ?? ''}`,
+      hint: 'check etcd.service on the machines of etcd',
     });
   const parts = partsOf({ wide: cluster.wide, defaults: withAsked(NO_FEATURES, cluster.wide.defaults) });
   const hosts = Object.fromEntries(found.nodes.map(({ name, host }) => [name, { state: 'known', value: host } as const]));

@@ -34,7 +34,7 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
       return judgeIdentity(gate.node, world, signal);
     case 'etcd-joinable':
       // etcd takes one learner at a time. Adding a member while another one is down may cost the quorum (etcd documentation, runtime reconfiguration).
-      return judgeEtcd(world, signal, (members) => joinableVerdict(members, world.expected?.nodes ?? []));
+      return judgeEtcd(world, signal, (members) => joinableVerdict(members, world.expected?.nodes ?? []), gate.servers);
     case 'etcd-removable':
       return judgeEtcd(world, signal, (members) => removableVerdict(members, gate));
     case 'etcd-spared':
@@ -92,8 +92,13 @@ async function judgeSilent(node: string, { reader }: GateWorld, signal: AbortSig
   return alive === undefined ? { open: true } : closed(`${node} is not dead: ${alive}`);
 }
 
-async function judgeEtcd({ reader }: GateWorld, signal: AbortSignal, verdict: (members: readonly EtcdMemberFact[]) => GateVerdict): Promise<GateVerdict> {
-  const members = await reader.members(signal);
+async function judgeEtcd(
+  { reader }: GateWorld,
+  signal: AbortSignal,
+  verdict: (members: readonly EtcdMemberFact[]) => GateVerdict,
+  servers?: readonly string[],
+): Promise<GateVerdict> {
+  const members = await reader.members(signal, servers);
   return members.state === 'known' ? verdict(members.value) : closed(`etcd: ${members.why}`);
 }
 

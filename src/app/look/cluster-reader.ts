@@ -55,9 +55,9 @@ export class ClusterReader {
     return fact;
   });
 
-  /** Reads only the members of etcd, which is faster. */
-  members(signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {
-    return askForMembers(this.#hostIds, this.#fleet, signal);
+  /** Reads only the members of etcd, which is faster. Without `servers`, each control plane asks its own. */
+  members(signal: AbortSignal, servers?: readonly string[]): Promise<Fact<readonly EtcdMemberFact[]>> {
+    return askForMembers(this.#hostIds, this.#fleet, signal, servers);
   }
 
   /**

@@ -87,8 +87,8 @@ export function askForOverview(hostIds: readonly HostId[], fleet: Fleet, signal:
 }
 
 /** Asks these control planes for the members of etcd, until one answers. */
-export async function askForMembers(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<readonly EtcdMemberFact[]>> {
-  const script = etcdScript();
+export async function askForMembers(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal, servers?: readonly string[]): Promise<Fact<readonly EtcdMemberFact[]>> {
+  const script = etcdScript(servers);
   const seen = await firstWholeAnswer(hostIds, async (hostId) => {
     try {
       const answer = await fleet.get(hostId)?.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS });

@@ -116,10 +116,11 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
       (plan, paint) =>
         `${report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`}${renderPlan(plan, { paint, nothing: GOAL })}`,
     unasked: () => ({ command: 'adopt', hint: 'run the same command with --dry-run to see the plan, then with --yes' }),
-    closing: (_planned, { verification }) => ({
+    closing: ({ hasWayBack, unreachedMembers }, { verification }) => ({
       goal: GOAL,
       next: [
-        `kubewright adopt --finish${own}, when your workloads are well. Until then, kubewright adopt --undo${own} goes back`,
+        `kubewright adopt --finish${own}, when your workloads are well${hasWayBack ? `. Until then, kubewright adopt --undo${own} goes back` : ''}`,
+        ...unreachedMembers.map((member) => `stop etcd on the machine of ${member}, and delete its data and keys`),
         'do not run Kubespray or kubeadm upgrade on this cluster any more',
       ],
       ...(verification !== undefined && verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${own}` }),

@@ -106,8 +106,9 @@ describe('import', () => {
       left out: spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are
         enable_nodelocaldns  group_vars/k8s_cluster.yml:4
       note: cp-1, w-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
-      note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright runs etcd on the control planes
+      note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them
       note: cp-1: no etcd member runs here. kubewright runs one on every control plane
+      note: adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
       line 12: TODO: fill in version. The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it
       line 29: TODO: fill in address. The host has no ip. kubectl get nodes -o wide shows the address
       "

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ADOPTION_RECORD } from '../../shell/adoption-paths.ts';
+import { ADOPTION_RECORD, ETCD_MOVE_MARK } from '../../shell/adoption-paths.ts';
 import type { HostFacts } from '../host-facts.ts';
 
 const recordSchema = z.object({
@@ -9,6 +9,8 @@ const recordSchema = z.object({
   servers: z.record(z.string(), z.string()),
   /** etcd ran as a unit. */
   hadEtcdUnit: z.boolean(),
+  /** `joins`: a control plane without a member of etcd. `leaves`: a worker with one. */
+  etcd: z.enum(['joins', 'leaves']).optional(),
 });
 
 /** What a node was like before its adoption. It has no secrets. */
@@ -27,6 +29,11 @@ export function recordOn({ files }: Pick<HostFacts, 'files'>): AdoptionRecord | 
     throw cause;
   }
 }
+
+export const moveMarkProbe = { probe: 'file', path: ETCD_MOVE_MARK, text: false } as const;
+
+/** Whether this node has changed the members of etcd. */
+export const hasMovedEtcd = ({ files }: Pick<HostFacts, 'files'>): boolean => files[ETCD_MOVE_MARK]?.type === 'file';
 
 /** A line in `/etc/hosts` of an adopted node. Its older pods do not have the endpoint's name, and do not use it. */
 export const ADOPTED_REMARK = '# kubewright has adopted this node';

@@ -1,4 +1,6 @@
 import type { Fact } from '../../plan/fact.ts';
+import { etcdGatewayShell } from '../../shell/etcd-gateway-shell.ts';
+import type { EtcdLogin } from '../../shell/etcd-gateway-shell.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command } from '../../shell/quote.ts';
@@ -33,8 +35,8 @@ export interface Survey {
 export interface SurveyRequest {
   /** Files that the flags of this node's components name. */
   readonly paths: readonly string[];
-  /** The CA, the certificate and the key with which its API server reaches etcd. Only control planes have them. */
-  readonly etcdLogin?: readonly [ca: string, certificate: string, key: string] | undefined;
+  /** How its API server reaches etcd. Only control planes have this. */
+  readonly etcd?: { readonly login: EtcdLogin; readonly servers: readonly string[] } | undefined;
 }
 
 /** The first line of the script. */
@@ -50,27 +52,28 @@ runtime=/proc/$(systemctl show -p MainPID --value containerd.service)/exe
 ctl=$(command -v etcdctl)
 for p in $(kw_pids etcd); do [ -n "$ctl" ] || ctl=/proc/$p/root/usr/local/bin/etcdctl; done`;
 
-function controlPlaneSections([ca, certificate, key]: NonNullable<SurveyRequest['etcdLogin']>): readonly ScriptSection[] {
-  const access = ['--endpoints=https://127.0.0.1:2379', `--cacert=${ca}`, `--cert=${certificate}`, `--key=${key}`, timeFlag('--command-timeout', 5), '-w', 'json'];
+function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etcd']>): readonly ScriptSection[] {
+  const [ca, certificate, key] = login;
+  const access = [`--endpoints=${servers.join(',')}`, `--cacert=${ca}`, `--cert=${certificate}`, `--key=${key}`, timeFlag('--command-timeout', 5), '-w', 'json'];
   const get = (...words: readonly string[]): string => kubectl(timeFlag('--request-timeout', 10), '-n', 'kube-system', 'get', ...words);
   return [
-    ...etcdMemberSections((...words) => `"\${ctl:-etcdctl}" ${command(...access, ...words)}`),
+    ...etcdMemberSections((...words) => `if [ -n "$ctl" ]; then "$ctl" ${command(...access, ...words)}; else gateway_${words[1] ?? ''}; fi`),
     { name: 'dns', shell: get('services', '-l', 'k8s-app=kube-dns', '-o', 'jsonpath={range .items[*]}{.spec.clusterIP}{"\\n"}{end}') },
     { name: 'plugin', shell: get('configmaps', 'calico-config', 'cilium-config', '--ignore-not-found', '-o', 'jsonpath={..etcd_endpoints}{..etcd-config}') },
   ];
 }
 
 /** Reads a node in one round trip, and changes nothing. */
-export function surveyScript({ paths, etcdLogin }: SurveyRequest): string {
+export function surveyScript({ paths, etcd }: SurveyRequest): string {
   const sections: readonly ScriptSection[] = [
     { name: 'texts', shell: textsShell([...PATTERNS, command(...paths)].join(' ')) },
     { name: 'processes', shell: processesShell(['etcd', 'kubelet', 'containerd'], { hasEnvironment: true }) },
     { name: 'runtime', shell: '"$runtime" --version' },
     { name: 'defaults', shell: '"$runtime" config default' },
     { name: 'settings', shell: '"$runtime" config dump' },
-    ...(etcdLogin === undefined ? [] : controlPlaneSections(etcdLogin)),
+    ...(etcd === undefined ? [] : controlPlaneSections(etcd)),
   ];
-  return `${SURVEY_MARK}\n${sectionScript(sections, BEFORE)}`;
+  return `${SURVEY_MARK}\n${sectionScript(sections, etcd === undefined ? BEFORE : `${BEFORE}\n${etcdGatewayShell(etcd.login, etcd.servers)}`)}`;
 }
 
 /** Throws `remote-failed` if the answer does not have the script's format. */

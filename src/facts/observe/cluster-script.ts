@@ -3,7 +3,7 @@ import { apiPathOf } from '../addon-objects.ts';
 import { addonRecordsSection } from '../addons/addon-records.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
-import { OWN_API_SERVER, etcdctl, kubectl } from '../../shell/kubectl.ts';
+import { OWN_API_SERVER, OWN_MEMBER, etcdctlAt, kubectl } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
@@ -34,7 +34,11 @@ const SHARED_CONFIG_MAPS = [
 /** Shorter than the time limit of commands that only look. If an API server hangs, kubectl can therefore report it. */
 const TIMEOUT = timeFlag('--request-timeout', 5);
 /** Time that an unreachable member costs before it counts as not healthy. On a busy control plane, even a healthy member may need seconds. */
-const members = (...words: readonly string[]): string => etcdctl(timeFlag('--command-timeout', 5), '-w', 'json', ...words);
+const membersAt =
+  (servers: readonly string[]) =>
+  (...words: readonly string[]): string =>
+    etcdctlAt(servers, timeFlag('--command-timeout', 5), '-w', 'json', ...words);
+const members = membersAt([OWN_MEMBER]);
 /** kubectl selects fields where only parts of objects may leave the host. */
 const get = (...words: readonly string[]): string => kubectl(TIMEOUT, 'get', ...words);
 
@@ -75,8 +79,8 @@ export function clusterScript(watched: Watched): string {
 }
 
 /** The part of `clusterScript` about the members of etcd, for gates that need nothing else. */
-export function etcdScript(): string {
-  return sectionScript(etcdMemberSections(members));
+export function etcdScript(servers: readonly string[] = [OWN_MEMBER]): string {
+  return sectionScript(etcdMemberSections(membersAt(servers)));
 }
 
 /** The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often. It starts no kubectl. */

@@ -1,5 +1,5 @@
 import { ETCD_CERTIFICATE_FILES } from '../../actions/kinds/etcd-certificates.ts';
-import { recordProbe } from '../../facts/adoption/adoption-record.ts';
+import { moveMarkProbe, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import { CONTROL_PLANE_COMPONENTS, KUBELET_CONFIG, KUBELET_FLAGS, PKI_DIR, SHARED_PKI_FILES, manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
@@ -20,6 +20,7 @@ const READ = [...CONTROL_PLANE_COMPONENTS.map(manifestPath), KUBELET_CONFIG, KUB
 /** What an adoption asks every node, in addition to the probes of a deployment. */
 export const adoptionProbes: readonly ProbeRequest[] = [
   recordProbe,
+  moveMarkProbe,
   { probe: 'unit', unit: ETCD_UNIT },
   { probe: 'certificate', path: SERVING_CERTIFICATE },
   { probe: 'encryption-keys' },

@@ -1,6 +1,6 @@
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planning } from '../deploy/planning.ts';
-import type { FoundNode } from './found-cluster.ts';
+import type { FoundCluster, FoundNode } from './found-cluster.ts';
 import type { FoundKey } from './found-keys.ts';
 
 /** A node of the file, and how it runs now. */
@@ -13,10 +13,11 @@ export interface AdoptedNode {
 export interface Adoption {
   readonly planning: Planning;
   readonly desired: string;
+  readonly cluster: FoundCluster;
   readonly nodes: readonly AdoptedNode[];
   /** The leader of etcd comes last. */
   readonly controlPlanes: readonly AdoptedNode[];
-  /** The image for members that run as units. */
+  /** The image for members that are not static pods yet. */
   readonly etcdImage: 'etcd' | 'etcd-bridge';
   /** The key for Secrets, without its value. */
   readonly key: Omit<FoundKey, 'secret'> | undefined;

@@ -18,6 +18,10 @@ export interface FoundNode {
   readonly address: string;
   readonly host: HostFacts;
   readonly survey: Survey;
+  /** `joins`: a control plane that had no member of etcd before the adoption. `leaves`: a worker that had one. */
+  readonly etcd?: 'joins' | 'leaves';
+  /** For a control plane that joins, the flags of a member on another node. Absent if no node of the file runs one. */
+  readonly etcdFlags?: readonly Flag[];
 }
 
 /** A cluster that other software made, with all nodes of the file. */
@@ -31,7 +35,8 @@ export const controlPlanesOf = ({ nodes }: Pick<FoundCluster, 'nodes'>): readonl
 export type Flag = readonly [name: string, value: string];
 
 /** The flags of a running process. For etcd, they include its environment. */
-export function runningFlags({ host, survey }: FoundNode, program: ComponentName): readonly Flag[] {
+export function runningFlags({ host, survey, etcd, etcdFlags = [] }: FoundNode, program: ComponentName): readonly Flag[] {
+  if (program === 'etcd' && etcd === 'joins') return etcdFlags;
   const processes = [...survey.processes, ...host.processes];
   return (componentOf({ processes }, program)?.settings ?? []).map(({ name, value }) => [name, value]);
 }
@@ -40,8 +45,17 @@ export const runningFlag = (node: FoundNode, program: ComponentName, flag: strin
 
 export const podOf = ({ survey }: FoundNode, component: ControlPlaneComponent): FoundPod | undefined => podIn(survey.texts.get(manifestPath(CONTROL_PLANE_PROGRAMS[component])));
 
-/** Whether the member of this control plane does not run as a static pod. */
-export const hasEtcdUnit = ({ role, survey }: FoundNode): boolean => role === 'control-plane' && !survey.texts.has(manifestPath('etcd'));
+/** Whether the adoption gives this control plane a static pod of etcd. */
+export const getsEtcdPod = ({ role, survey, etcd }: FoundNode): boolean => role === 'control-plane' && (etcd === 'joins' || !survey.texts.has(manifestPath('etcd')));
+
+/** Whether this control plane has a member that does not run as a static pod. */
+export const hasEtcdUnit = (node: FoundNode): boolean => getsEtcdPod(node) && node.etcd !== 'joins';
+
+export const etcdProcessesOf = ({ survey }: FoundNode): Survey['processes'] => survey.processes.filter(({ name }) => name === 'etcd');
+
+/** The versions of the members, from the first control plane that has seen them. */
+export const etcdVersionsOf = (found: Pick<FoundCluster, 'nodes'>): readonly string[] =>
+  controlPlanesOf(found).find(({ survey }) => survey.etcdVersions.length > 0)?.survey.etcdVersions ?? [];
 
 /** Kubespray has the certificates in another folder, to which kubeadm's is a link. Returns the text with kubeadm's folder. */
 export function withUsualPki(text: string, { files }: Pick<HostFacts, 'files'>): string {

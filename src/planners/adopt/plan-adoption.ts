@@ -27,13 +27,15 @@ import { planSchedulable } from '../nodes/plan-schedulable.ts';
 import { KUBEADM, KUBELET } from '../../rules/audit/evidence/shared-documents.ts';
 import type { Adoption } from './adoption.ts';
 import { etcdImageFor } from './etcd-image.ts';
-import { controlPlanesOf } from './found-cluster.ts';
+import { membersOf } from './etcd-move.ts';
+import { controlPlanesOf, etcdVersionsOf } from './found-cluster.ts';
 import type { FoundCluster } from './found-cluster.ts';
 import { keyOf } from './found-keys.ts';
 import { inGroups } from './in-groups.ts';
 import { machineGoals, planBeginning } from './plan-beginning.ts';
 import { planControlPlanes } from './plan-control-planes.ts';
 import { planBalancer, planEndpoint } from './plan-endpoint.ts';
+import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
 import { planKubelet } from './plan-kubelet.ts';
 
 export interface AdoptionInput extends Pick<DeployInput, 'cluster' | 'desired' | 'snapshot' | 'artifacts' | 'release' | 'isContent'> {
@@ -52,7 +54,9 @@ export function planAdoption(input: AdoptionInput): { readonly plan: DeployPlan;
   const goals = new Map(nodes.map((node) => [node, machineGoals(adoption, node)]));
   turns.waitFor(...planBeginning(adoption));
   planEndpoint(adoption, turns);
+  planNewMembers(adoption, turns);
   planControlPlanes(adoption, turns);
+  planOldMembers(adoption, turns);
   inGroups(turns, nodes, (node, own) => planKubelet(adoption, node, own, goals.get(node) ?? []));
   planKubeProxy(planning, turns);
   inGroups(turns, nodes, (node, own) => planBalancer(adoption, node, own));
@@ -70,15 +74,16 @@ function adoptionOf({ cluster, desired, snapshot, found, artifacts, release, isC
   const contexts = nodes.map(({ context }) => context);
   const ca = readAuthority(board, contexts, snapshot);
   const planning: Planning = { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, ca, leftOut: new Map(), isAdopting: true };
-  const members = found.facts.etcdMembers.state === 'known' ? found.facts.etcdMembers.value : [];
+  const members = membersOf(found);
   const leads = ({ found: { name } }: (typeof nodes)[number]): number => Number(members.some((member) => member.name === name && member.isLeader));
   const [key] = controlPlanesOf(found).flatMap((node) => keyOf(node) ?? []);
   return {
     planning,
     desired,
+    cluster: found,
     nodes,
     controlPlanes: nodes.filter(({ found: { role } }) => role === 'control-plane').toSorted((a, b) => leads(a) - leads(b)),
-    etcdImage: etcdImageFor(controlPlanesOf(found)[0]?.survey.etcdVersions ?? [], release) ?? 'etcd',
+    etcdImage: etcdImageFor(etcdVersionsOf(found), release) ?? 'etcd',
     key: key && { name: key.name, readsPlainText: key.readsPlainText },
   };
 }

@@ -1,5 +1,4 @@
 import type { Action } from '../../actions/action.ts';
-import { ETCD_WORK_DIR } from '../../actions/kinds/etcd-certificates.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
 import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
@@ -13,18 +12,17 @@ import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { after } from '../board/step-handle.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
-import { artifactsOf, hostIdOfNode, isControlPlane, traitsOf } from '../deploy/planning.ts';
+import { artifactsOf, hostIdOfNode, isControlPlane } from '../deploy/planning.ts';
 import type { Planning } from '../deploy/planning.ts';
-import { phaseConfiguration } from '../documents/kubeadm-node.ts';
-import { clusterConfiguration } from '../documents/kubeadm-shared.ts';
-import { nodeText } from '../documents/shared-text.ts';
 import { HOSTS_FILE, endpointsIn, hostsText, withLocalhost } from '../files/system.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 import { artifactRef, blobOf } from '../machine/artifact-refs.ts';
 import { actionsOrObstacle, imageActions } from '../machine/prepare.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
-import { UNIT_ETCD_CA, balancersOf, hasEtcdUnit } from './found-cluster.ts';
+import { serversOf } from './etcd-move.ts';
+import { balancersOf, getsEtcdPod, hasEtcdUnit } from './found-cluster.ts';
 import { isOfKubelet } from './kubelet-paths.ts';
+import { planEtcdCertificates } from './plan-etcd-certificates.ts';
 
 /** The key for Secrets that the API servers use already. It passes through the workstation's memory. */
 export const KEY_SLOT: Slot<'text'> = { slot: slotId('adopted-encryption-key'), type: 'text', secret: true, shown: 'key that encrypts Secrets' };
@@ -38,10 +36,13 @@ export function machineGoals({ planning }: Adoption, { context }: AdoptedNode): 
 
 /** Drafts everything that only adds files, then the backup, then the mark in the cluster. Nothing restarts. Returns the steps that all later ones need. */
 export function planBeginning(adoption: Adoption): readonly StepHandle[] {
-  const { planning, nodes, controlPlanes } = adoption;
+  const { planning, cluster, nodes, controlPlanes } = adoption;
   const { board } = planning;
-  const prepared = nodes.flatMap((node) => planMachine(adoption, node));
-  const [first] = controlPlanes;
+  const machines = nodes.map((node) => ({ name: node.found.name, ...planMachine(adoption, node) }));
+  const certificates = planEtcdCertificates(adoption, new Map(machines.map(({ name, machine }) => [name, machine])));
+  const prepared = [...machines.flatMap(({ machine, images }) => [machine, images]), ...certificates];
+  const first = controlPlanes.find(({ found }) => found.etcd !== 'joins') ?? controlPlanes[0];
+  const [server] = first?.found.etcd === 'joins' ? serversOf(cluster) : [];
   // A later snapshot would replace the one with the old layout.
   const saved =
     first !== undefined && board.read(undefined, adoptionStateKey) === 'none'
@@ -50,22 +51,22 @@ export function planBeginning(adoption: Adoption): readonly StepHandle[] {
           title: 'back up etcd and the keys',
           on: { hostId: hostIdOfNode(first.context) },
           needs: after(...prepared),
-          actions: [means({ kind: 'etcd-saved', node: first.found.name, name: 'before-adoption' })],
+          actions: [means({ kind: 'etcd-saved', node: first.found.name, name: 'before-adoption', ...(server !== undefined && { server }) })],
         })
       : undefined;
   const actions = [goal({ kind: 'adoption-state', state: 'begun' })];
   return [...prepared, board.add({ id: 'cluster/begin-adoption', title: 'keep the old shared settings', on: { anyOf: CONTROL_PLANES }, needs: after(saved), actions })];
 }
 
-function planMachine(adoption: Adoption, node: AdoptedNode): readonly StepHandle[] {
+function planMachine(adoption: Adoption, node: AdoptedNode): { readonly machine: StepHandle; readonly images: StepHandle } {
   const { planning } = adoption;
   const { context, found } = node;
   const on = { hostId: hostIdOfNode(context) };
   const own = machineGoals(adoption, node).flatMap((each) => (isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)]));
-  const actions = [recordGoal(adoption, node), ...own, ...etcdCertificates(adoption, node), ...keyGoals(adoption, node)];
+  const actions = [recordGoal(adoption, node), ...own, ...keyGoals(adoption, node)];
   const machine = planning.board.add({ id: `${found.name}/prepare`, title: 'record the old layout, and prepare the machine', on, actions });
   const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
-  return [machine, planning.board.add({ id: `${found.name}/images`, title: 'import images', on, needs: after(machine), actions: images })];
+  return { machine, images: planning.board.add({ id: `${found.name}/images`, title: 'import images', on, needs: after(machine), actions: images }) };
 }
 
 /** Marks `/etc/hosts` as that of an adopted node. It keeps another name of the endpoint from `audit --fix`, because kubelets use that until their turn. */
@@ -83,16 +84,9 @@ function withAdoptedHosts(planning: Planning, { context, found }: AdoptedNode, p
 
 function recordGoal({ planning, desired }: Adoption, { found }: AdoptedNode): Planned<Action> {
   const servers = kubeconfigsOf(found.role).map((path) => [path, found.host.kubeconfigs[path]?.server ?? ''] as const);
-  const record: AdoptionRecord = { desired, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) };
+  const record: AdoptionRecord = { desired, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) || found.etcd === 'leaves', etcd: found.etcd };
   const ofControlPlane = (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const).map(manifestPath).filter((path) => found.survey.texts.has(path));
   return goal({ kind: 'adoption-begun', record: planning.board.texts.add(`${JSON.stringify(record, undefined, 2)}\n`), manifests: [...ofControlPlane, ...balancersOf(found)] });
-}
-
-function etcdCertificates({ planning }: Adoption, { context, found }: AdoptedNode): readonly Planned<Action>[] {
-  const traits = traitsOf(planning, context);
-  if (!hasEtcdUnit(found) || traits === undefined) return [];
-  const documents = [phaseConfiguration(context, traits), { ...clusterConfiguration(planning.wide, planning.defaults), certificatesDir: ETCD_WORK_DIR }];
-  return [goal({ kind: 'etcd-certificates', ...UNIT_ETCD_CA, config: planning.board.texts.add(documents.map(nodeText).join('---\n')) })];
 }
 
 /** The same key in kubewright's file. A later round may have changed that file since. */
@@ -102,7 +96,7 @@ function keyGoals({ planning, key }: Adoption, { context }: AdoptedNode): readon
 }
 
 function laterEtcd({ planning, etcdImage }: Adoption, { context, found }: AdoptedNode): readonly Planned<Action>[] {
-  if (etcdImage !== 'etcd-bridge' || !hasEtcdUnit(found)) return [];
+  if (etcdImage !== 'etcd-bridge' || !getsEtcdPod(found)) return [];
   const ref = artifactRef(artifactsOf(planning, context), 'images-etcd-bridge');
   return [goal({ kind: 'images', archive: ref.name, blob: blobOf(ref), images: ref.images, ...(planning.wide.pull !== undefined && { isPulled: true as const }) })];
 }

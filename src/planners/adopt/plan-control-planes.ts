@@ -8,14 +8,12 @@ import { ETCD_SWITCH } from '../../shell/adoption-paths.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { goal } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
-import { apiServerOf, hostIdOfNode, traitsOf } from '../deploy/planning.ts';
-import { phaseConfiguration } from '../documents/kubeadm-node.ts';
-import { restoredMember } from '../documents/kubeadm-shared.ts';
-import { nodeText, sharedText } from '../documents/shared-text.ts';
+import { apiServerOf, hostIdOfNode } from '../deploy/planning.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 import { healthOf, planComponent, servingProof } from '../settings/plan-components.ts';
 import { endpointServer } from './adoption.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
+import { etcdConfiguration } from './etcd-configuration.ts';
 import { hasEtcdUnit, runningFlag } from './found-cluster.ts';
 import { withUsualVolumes } from './usual-volumes.ts';
 
@@ -55,10 +53,9 @@ function planOwnAddress(board: DraftBoard, { context, found }: AdoptedNode, turn
 }
 
 function planMember({ planning, etcdImage }: Adoption, { context, found }: AdoptedNode, turns: Turns): void {
-  const { board, wide, defaults, release } = planning;
-  const traits = traitsOf(planning, context);
-  if (!hasEtcdUnit(found) || traits === undefined) return;
-  const config = board.texts.contentOf(`${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(restoredMember(wide, defaults))}`);
+  const { release } = planning;
+  const config = hasEtcdUnit(found) ? etcdConfiguration(planning, context) : undefined;
+  if (config === undefined) return;
   turns.add({
     id: `${found.name}/move-etcd`,
     title: 'move the etcd member into a static pod',

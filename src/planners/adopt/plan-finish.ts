@@ -19,7 +19,14 @@ export function planFinish(snapshot: Snapshot, desired: string): DeployPlan {
       title: 'delete the old units and files',
       on: { hostId },
       needs: after(closed),
-      actions: [goal({ kind: 'adoption-closed', how: 'finished', hadEtcdUnit: recordOn(host)?.hadEtcdUnit === true })],
+      actions: [
+        goal({
+          kind: 'adoption-closed',
+          how: 'finished',
+          hadEtcdUnit: recordOn(host)?.hadEtcdUnit === true,
+          ...(recordOn(host)?.etcd === 'leaves' && { hasLeftEtcd: true as const }),
+        }),
+      ],
     }),
   );
   board.add({

@@ -7,8 +7,8 @@ import type { RolloutCondition } from '../../model/rollout.ts';
 
 /** A condition judged on fresh facts. */
 export type Gate =
-  /** All members vote and are healthy, so that one more can be added. */
-  | { readonly gate: 'etcd-joinable'; readonly deadlineMs: number }
+  /** All members vote and are healthy, so that one more can be added. `servers`: the members to ask, if no control plane may have one. */
+  | { readonly gate: 'etcd-joinable'; readonly servers?: readonly string[]; readonly deadlineMs: number }
   /** The other members keep their quorum when the member of this node leaves for good. */
   | { readonly gate: 'etcd-removable'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
   /** The other members have a quorum of all while the member of this node stops for a short time. */

@@ -71,8 +71,9 @@ export function artifactsOf({ artifacts, board }: Planning, context: NodeContext
   return (own && artifacts.get(own)) ?? first;
 }
 
-/** Whether the node has joined, after the steps planned so far. */
-export function joinStateOf({ board }: Planning, context: NodeContext): JoinState {
+/** Whether the node has joined, after the steps planned so far. An adoption has checked that for every node, and etcd may not run on the control planes yet. */
+export function joinStateOf({ board, isAdopting }: Planning, context: NodeContext): JoinState {
+  if (isAdopting === true) return 'joined';
   return joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
 }
 

@@ -5,36 +5,35 @@ import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { minorsBetween } from '../../../model/kubernetes-version.ts';
 import { peerURLOf } from '../../deploy/planning.ts';
 import { etcdImageFor } from '../etcd-image.ts';
-import { UNIT_ETCD_CA, controlPlanesOf, hasEtcdUnit, runningFlag } from '../found-cluster.ts';
+import { etcdAuthorityOf, membersOf } from '../etcd-move.ts';
+import { UNIT_ETCD_CA, controlPlanesOf, etcdProcessesOf, etcdVersionsOf, getsEtcdPod, hasEtcdUnit, runningFlag } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
-const ELSEWHERE = 'add a member on each control plane, then remove the others. With Kubespray, change the group etcd as its page "Adding/replacing a node" says';
-
-/** Checks that each control plane has one healthy member, and that there are no others. */
+/** Checks that all members are healthy voters, and that those on control planes have the addresses of their nodes. */
 export function checkMembers(found: FoundCluster, notes: Notes): void {
-  const { etcdMembers } = found.facts;
-  const controlPlanes = controlPlanesOf(found);
-  const without = controlPlanes.filter(({ survey }) => survey.processes.every(({ name }) => name !== 'etcd'));
-  for (const { name } of without) notes.reject('adopt-etcd', 'no member of etcd runs on this control plane', { node: name, fix: ELSEWHERE });
-  if (etcdMembers.state !== 'known') return without.length > 0 ? undefined : notes.reject('adopt-health', `etcd does not answer: ${etcdMembers.why}`);
-  for (const { name, peerURLs, isHealthy, isLearner, alarms = [] } of etcdMembers.value) {
-    const isOwn = controlPlanes.some(({ address }) => peerURLs.join(',') === peerURLOf(address));
-    if (!isOwn) notes.reject('adopt-etcd', `the member ${name} has the peer URL ${peerURLs.join(', ')}, which is not that of a control plane`, { fix: ELSEWHERE });
-    else if (!isHealthy || isLearner || alarms.length > 0) notes.reject('adopt-health', `the etcd member ${name} is not a healthy voter without alarms`);
+  if (found.facts.etcdMembers.state !== 'known') return;
+  const members = membersOf(found);
+  for (const { name, isHealthy, isLearner, alarms = [] } of members)
+    if (!isHealthy || isLearner || alarms.length > 0) notes.reject('adopt-health', `the etcd member ${name} is not a healthy voter without alarms`);
+  for (const node of controlPlanesOf(found).filter(({ etcd }) => etcd !== 'joins')) {
+    const url = peerURLOf(node.address);
+    if (members.every(({ peerURLs }) => peerURLs.join(',') !== url))
+      notes.reject('adopt-etcd', `etcd runs here, but no member has ${url} as its only peer URL`, { node: node.name, fix: 'let its member use the address of the node' });
   }
 }
 
 /** Checks how the members run, and that all control planes have the same keys. */
 export function checkEtcd(found: FoundCluster, release: Release | undefined, notes: Notes): void {
   const controlPlanes = controlPlanesOf(found);
-  const units = controlPlanes.filter((node) => hasEtcdUnit(node) && node.survey.processes.some(({ name }) => name === 'etcd'));
-  const versions = [...new Set(controlPlanes[0]?.survey.etcdVersions)];
-  if (units.length > 0 && units.length < controlPlanes.length) notes.reject('adopt-etcd', `only ${units.map(({ name }) => name).join(', ')} run etcd outside a static pod`);
+  const [units, withoutPod] = [controlPlanes.filter(hasEtcdUnit), controlPlanes.filter(getsEtcdPod)];
+  const versions = [...new Set(etcdVersionsOf(found))];
+  if (withoutPod.length > 0 && withoutPod.length < controlPlanes.length)
+    notes.reject('adopt-etcd', `only ${withoutPod.map(({ name }) => name).join(', ')} have no static pod of etcd`);
   for (const node of units) checkUnit(node, notes);
   const image = release && etcdImageFor(versions, release);
   if (release !== undefined && versions.length > 0) {
-    const fits = units.length > 0 ? image !== undefined : versions.every((version) => minorsBetween(version, release.versions.etcd) === 0);
+    const fits = withoutPod.length > 0 ? image !== undefined : versions.every((version) => minorsBetween(version, release.versions.etcd) === 0);
     const fix = `run etcd ${release.versions.etcd}, or a later patch up to ${release.versions['etcd-bridge']}. A newer kubewright may know a newer etcd`;
     if (!fits) notes.reject('adopt-version', `etcd has the version ${versions.join(', ')}`, { fix });
     else if (units.length > 0 && image !== undefined)
@@ -42,14 +41,16 @@ export function checkEtcd(found: FoundCluster, release: Release | undefined, not
         `etcd ${versions.join(', ')} moves from ${ETCD_UNIT} into static pods with ${release.versions[image]}. Members keep their data and IDs, and get the names of their nodes`,
       );
   }
-  const shared = SHARED_PKI_FILES.filter((name) => !name.startsWith('etcd/') || !controlPlanes.some(hasEtcdUnit)).map((name) => `${PKI_DIR}/${name}`);
-  for (const path of [...shared, ...(units.length > 0 ? Object.values(UNIT_ETCD_CA) : [])]) checkShared(controlPlanes, path, notes);
+  const shared = SHARED_PKI_FILES.filter((name) => !name.startsWith('etcd/') || withoutPod.length === 0).map((name) => `${PKI_DIR}/${name}`);
+  for (const path of shared) checkShared(controlPlanes, path, notes);
+  checkShared(withoutPod, etcdAuthorityOf(found).authority, notes);
+  checkShared(units, UNIT_ETCD_CA.authorityKey, notes);
 }
 
 function checkUnit(node: FoundNode, notes: Notes): void {
-  const { name, survey, host } = node;
+  const { name, host } = node;
   const reject = (seen: string): void => notes.reject('adopt-etcd', seen, { node: name });
-  const processes = survey.processes.filter((process) => process.name === 'etcd');
+  const processes = etcdProcessesOf(node);
   const taken = ETCD_CERTIFICATE_FILES.find((path) => host.files[path]?.type !== 'absent');
   if (processes.length > 1) reject('two processes of etcd run here, such as a second cluster for events');
   else if (processes[0]?.unit !== ETCD_UNIT) reject(`etcd runs neither as ${ETCD_UNIT} nor as a static pod`);

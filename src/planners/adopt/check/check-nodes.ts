@@ -5,11 +5,12 @@ import { API_SERVER_PORT } from '../../../model/cluster.ts';
 import { known } from '../../../plan/fact.ts';
 import { API_PROXY_UNIT } from '../../files/api-proxy.ts';
 import { HOSTS_FILE } from '../../files/system.ts';
-import { balancersOf, hasEtcdUnit } from '../found-cluster.ts';
+import { balancersOf, getsEtcdPod } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 const ETCD_METRICS_PORT = 2381;
+const ETCD_PORTS = [2379, 2380];
 
 /** Compares the nodes of the file with those of the cluster. This must hold for every run of an adoption, also for one that continues. */
 export function checkNodes({ facts, nodes }: FoundCluster, notes: Notes): void {
@@ -60,7 +61,7 @@ function checkStaticPods(node: FoundNode, notes: Notes): void {
 
 function checkPorts(node: FoundNode, endpointPort: number, reject: (seen: string, fix: string) => void): void {
   const { preflight } = node.host;
-  const ports = [endpointPort, ...(hasEtcdUnit(node) ? [ETCD_METRICS_PORT] : [])];
+  const ports = [endpointPort, ...(getsEtcdPod(node) ? [ETCD_METRICS_PORT] : []), ...(node.etcd === 'joins' ? ETCD_PORTS : [])];
   for (const { port, protocol, process, unit } of preflight?.listeners.state === 'known' ? preflight.listeners.value : [])
     if (protocol === 'tcp' && ports.includes(port) && unit !== API_PROXY_UNIT && process !== 'etcd')
       reject(`${process || 'a program'} listens on port ${port}`, 'give that program another port');

@@ -18,6 +18,7 @@ import { wantedCommand } from '../../settings/static-pod-command.ts';
 import { runningFlags } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import { wantedKubelet } from '../plan-kubelet.ts';
+import { checkQuota } from './check-etcd-move.ts';
 import { Notes } from './notes.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 import { keptFlags } from './read-flags.ts';
@@ -63,6 +64,10 @@ function compareFlags(
     const kept = keptFlags({ ...compared, notes: new Notes() }, node, component);
     const lost = kept.filter(([name, value]) => !wanted.some((flag) => flag[0] === name && flag[1] === value) && !notes.hasRejected(`${program} runs with --${name}`, node.name));
     for (const [name] of lost) notes.reject('adopt-setting', `${program} runs with --${name}, and would get another value`, { node: node.name });
+    if (component === 'etcd' && node.etcd === 'joins') {
+      checkQuota(compared.found, node, wanted, notes);
+      continue;
+    }
     const added = wanted.filter(([name]) => [...runningFlags(node, program), ...kept].every((flag) => flag[0] !== name));
     if (added.length > 0) notes.converts(`${program} gets ${added.map(([name, value]) => `--${name}=${value}`).join(' ')}`, node.name);
   }

@@ -1,5 +1,5 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
-import { controlPlanesOf, hasEtcdUnit } from '../found-cluster.ts';
+import { controlPlanesOf, getsEtcdPod } from '../found-cluster.ts';
 import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 
@@ -44,7 +44,7 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
   if (name === 'advertise-address' && value !== node.address && controlPlanesOf(found).some(({ address }) => address === value))
     return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
-  if (hasEtcdUnit(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
+  if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
   return { flag };
 }
 
@@ -74,7 +74,7 @@ function ofEtcd(flag: Flag, { node }: Place): Converted {
           .join(','),
       ],
     };
-  if (!hasEtcdUnit(node)) return { flag };
+  if (!getsEtcdPod(node)) return { flag };
   // kubeadm turns the check on with a feature gate.
   if (name === 'name' || OF_CERTIFICATES.test(name) || `${name}=${value}` === 'experimental-initial-corrupt-check=true') return {};
   if (name === 'experimental-watch-progress-notify-interval') return { flag: ['watch-progress-notify-interval', value] };

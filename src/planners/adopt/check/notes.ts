@@ -35,7 +35,7 @@ const REASONS = {
 } as const satisfies Readonly<Record<string, readonly [title: string, why: string, fix: string]>>;
 
 const LISTS = {
-  'adopt-converts': ['adopt converts this', 'kubewright keeps only its own layout', 'nothing. adopt --undo goes back'],
+  'adopt-converts': ['adopt converts this', 'kubewright keeps only its own layout', 'nothing. adopt --undo goes back, unless etcd moves to other machines'],
   'adopt-keeps': ['this stays as it is, and stays yours', 'kubewright neither changes nor upgrades it', 'keep it up to date yourself'],
 } as const;
 

@@ -9,10 +9,11 @@ import { ENCRYPTION_FLAG } from '../../../model/encryption-config.ts';
 import { classifyFlag } from '../../../model/flag-table.ts';
 import type { Fields } from '../../changes/read-yaml.ts';
 import { kubeadmFlags } from '../../settings/kubeadm-flags.ts';
-import { controlPlanesOf, hasEtcdUnit, podOf, runningFlags, withUsualPki } from '../found-cluster.ts';
+import { controlPlanesOf, getsEtcdPod, podOf, runningFlags, withUsualPki } from '../found-cluster.ts';
 import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
 import { fileOfFlag, keyOf } from '../found-keys.ts';
 import { isUsualVolume } from '../usual-volumes.ts';
+import { readUnseenMembers } from './check-etcd-move.ts';
 import { convertedFlag } from './converted-flags.ts';
 import type { Notes } from './notes.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
@@ -37,7 +38,8 @@ export function readFlags(source: Source): void {
       const { scope, fitsAll } = classifyFlag(CONTROL_PLANE_PROGRAMS[component], name);
       return scope !== 'node' || fitsAll?.(value) === true;
     };
-    spread(notes, byNode, { shared: ['spec', 'controlPlane', component, 'extraArgs'], own: [component, 'extraArgs'], mayShare });
+    if (component === 'etcd' && controlPlanes.every(({ etcd, etcdFlags }) => etcd === 'joins' && etcdFlags === undefined)) readUnseenMembers(found, notes);
+    else spread(notes, byNode, { shared: ['spec', 'controlPlane', component, 'extraArgs'], own: [component, 'extraArgs'], mayShare });
     for (const node of controlPlanes) checkPod(node, component, notes);
   }
   readFiles(controlPlanes, notes);
@@ -95,7 +97,7 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
 
 /** Each upgrade replaces the manifests. Only flags and their volumes survive that, so a manifest must have no other changes. */
 function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Notes): void {
-  if (component === 'etcd' && hasEtcdUnit(node)) return;
+  if (component === 'etcd' && getsEtcdPod(node)) return;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const path = manifestPath(program);
   const reject = (words: string): void => notes.reject('adopt-setting', `${path} ${words}`, { node: node.name });

@@ -1,0 +1,13 @@
+import type { NodeContext } from '../../model/cluster.ts';
+import type { Content } from '../../plan/plan.ts';
+import { traitsOf } from '../deploy/planning.ts';
+import type { Planning } from '../deploy/planning.ts';
+import { phaseConfiguration } from '../documents/kubeadm-node.ts';
+import { restoredMember } from '../documents/kubeadm-shared.ts';
+import { nodeText, sharedText } from '../documents/shared-text.ts';
+
+/** What kubeadm needs for the manifest of a member that does not start a cluster. Undefined if the machine was not seen. */
+export function etcdConfiguration(planning: Planning, context: NodeContext): Content | undefined {
+  const traits = traitsOf(planning, context);
+  return traits && planning.board.texts.contentOf(`${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(restoredMember(planning.wide, planning.defaults))}`);
+}
