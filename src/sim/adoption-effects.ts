@@ -1,9 +1,11 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { ETCD_CERTIFICATE_FILES } from '../actions/kinds/etcd-certificates.ts';
-import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { ETCD_DATA, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import { formOf } from '../facts/ledger/ledger-facts.ts';
+import { UNIT_ETCD_CA } from '../planners/adopt/found-cluster.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD, ETCD_SWITCH, ETCD_UNIT, keptManifest } from '../shell/adoption-paths.ts';
 import { sha256 } from '../util/sha256.ts';
+import { etcdMoveEffects } from './etcd-move-effects.ts';
 import { parseYamlOnce, readKubeadmDocuments } from './kubeadm-documents.ts';
 import type { ClusterDocument } from './kubeadm-documents.ts';
 import { writeCertificates, writeEtcdManifest } from './kubeadm-files.ts';
@@ -37,12 +39,17 @@ function claim(machine: SimMachine): void {
 
 /** Effects of the actions that adopt a cluster, and that go back. */
 export const adoptionEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
+  ...etcdMoveEffects,
   'adoption-begun': ({ record, manifests }, work) => {
     const { machine } = work;
     for (const path of manifests) machine.write(keptManifest(path), machine.text(path));
     machine.write(ADOPTION_RECORD, textOf([record], work));
   },
-  'adoption-closed': ({ how }, { machine }) => {
+  'adoption-closed': ({ how, hasLeftEtcd }, { machine }) => {
+    if (hasLeftEtcd === true) {
+      machine.emptyDirectory(ETCD_DATA);
+      machine.remove(UNIT_ETCD_CA.authorityKey);
+    }
     if (how === 'undone') machine.ledger = NO_LINES;
     else {
       machine.enable(ETCD_UNIT, false);
@@ -56,10 +63,12 @@ export const adoptionEffects: { readonly [K in ActionKind]?: Effect<ActionByKind
     const { machine } = work;
     const { own, shared } = readKubeadmDocuments(textOf([config], work));
     const serving = machine.facts.certificates[`${PKI_DIR}/apiserver.crt`];
+    const [ca, key] = [machine.text(authority), typeof authorityKey === 'string' ? machine.text(authorityKey) : textOf([authorityKey], work)];
+    if (ca === '' || key === '') throw new ScriptFailed('cp: No such file or directory');
     for (const path of ETCD_CERTIFICATE_FILES) noteChange(machine, { path, what: 'secret' });
     for (const path of ETCD_CERTIFICATE_FILES) machine.write(path, sha256(path));
-    machine.write(`${PKI_DIR}/etcd/ca.crt`, machine.text(authority), { mode: '644' });
-    machine.write(`${PKI_DIR}/etcd/ca.key`, machine.text(authorityKey));
+    machine.write(`${PKI_DIR}/etcd/ca.crt`, ca, { mode: '644' });
+    machine.write(`${PKI_DIR}/etcd/ca.key`, key);
     writeCertificates(machine, own, parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? ''));
     if (serving !== undefined) machine.certify(`${PKI_DIR}/apiserver.crt`, serving);
   },

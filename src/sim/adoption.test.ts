@@ -1,97 +1,44 @@
 import { describe, expect, it, vi } from 'vitest';
-import { stringify } from 'yaml';
-import { planAdoptionFinish, planAdoptionUndo } from '../app/adopt/end-adoption.ts';
 import { planClusterAdoption } from '../app/adopt/plan-cluster-adoption.ts';
-import type { PlannedAdoption } from '../app/adopt/plan-cluster-adoption.ts';
 import { sourceAtHand } from '../app/artifacts/artifact-source.ts';
-import { readClusterFile } from '../app/files/cluster-file.ts';
-import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { TRIAL } from '../app/flow/purpose.ts';
-import type { SettleContext } from '../app/look/observe-settled.ts';
-import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
-import type { ReportJson } from '../contract/report.ts';
-import { VirtualClock } from '../engine/virtual-clock.ts';
-import { AppError } from '../errors/app-error.ts';
 import { KUBELET_CONFIG, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
-import { applyOn, carryOut, madeFor, planOn } from './deployment.ts';
-import type { Command } from './deployment.ts';
+import { applyOn, madeFor, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
+import { verifyWorld } from './judge-world.ts';
 import { SimOperator } from './sim-operator.ts';
-import { SimWorld } from './sim-world.ts';
-import { makeForeign } from './testing/foreign-world.ts';
-import type { Layout } from './testing/foreign-world.ts';
+import type { SimWorld } from './sim-world.ts';
+import {
+  NODES,
+  adoptOn,
+  adopted,
+  completedFile,
+  contextOf,
+  deployed,
+  fileOf,
+  finishOn,
+  foreign,
+  layoutOf,
+  load,
+  preview,
+  reasonsAgainst,
+  run,
+  undoOn,
+  checkOn,
+} from './testing/adopting.ts';
 import { sweepCommand } from './testing/sweep-command.ts';
+import { isWhole } from './testing/sweep-points.ts';
 
-vi.setConfig({ testTimeout: 600_000 });
-
-const node = (name: string, last: number): object => ({ name, address: `10.0.0.${last}`, role: name.startsWith('cp-') ? 'control-plane' : 'worker' });
-const NODES = [node('cp-1', 11), node('cp-2', 12), node('cp-3', 13), node('w-1', 21)];
-const load = (text: string): Promise<LoadedCluster> => readClusterFile('cluster.yaml', undefined, { text });
-const fileOf = (spec: object): Promise<LoadedCluster> =>
-  load(stringify({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: '1.36.3' }, nodes: NODES, ...spec } }));
-
-const draft = await fileOf({});
-const deployed = new SimWorld(draft.cluster, new VirtualClock());
-await applyOn(deployed, draft);
-
-function foreign(layout: Layout): SimWorld {
-  const world = copyWorld(deployed, draft.cluster);
-  makeForeign(world, draft.cluster, layout);
-  return world;
-}
-
-const { release, artifacts } = madeFor('1.36.3');
-const contextOf = ({ fleet }: SimOperator): SettleContext => ({ fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: TRIAL });
-const planAdopt = (loaded: LoadedCluster, context: SettleContext): Promise<PlannedAdoption> =>
-  planClusterAdoption(loaded, { ...context, artifacts: sourceAtHand(release, artifacts) });
-const commandOf =
-  (command: string, plan: (loaded: LoadedCluster, context: SettleContext) => Promise<RunnablePlan>): Command =>
-  (world, loaded, hooks) =>
-    carryOut(world, (operator) => world.clock.drive(plan(loaded, contextOf(operator))), hooks, { command });
-const [adoptOn, undoOn, finishOn] = [commandOf('adopt', planAdopt), commandOf('adopt --undo', planAdoptionUndo), commandOf('adopt --finish', planAdoptionFinish)];
-const preview = (world: SimWorld, loaded = draft): Promise<PlannedAdoption> => world.clock.drive(planAdopt(loaded, contextOf(new SimOperator(world))));
-
-/** Runs a command, and returns everything that went wrong. */
-async function run(command: Command, world: SimWorld, loaded: LoadedCluster): Promise<readonly string[]> {
-  const { outcome } = await command(world, loaded);
-  return [...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`), ...world.violations];
-}
-
-async function adopted(world: SimWorld, loaded: LoadedCluster): Promise<readonly string[]> {
-  const problems = await run(adoptOn, world, loaded);
-  return [...problems, ...(await planOn(world, loaded)).plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`)];
-}
-
-/** What `--undo` must restore. */
-function layoutOf(world: SimWorld): object {
-  const machines = [...world.machines.values()].map((machine) => ({
-    files: Object.fromEntries(
-      machine
-        .paths('/')
-        .filter(
-          (path) =>
-            /^\/(etc\/(systemd|hosts|kubewright|kubernetes\/manifests)|usr\/local|var\/lib\/(kubelet\/[ck]|kubewright\/adoption))/.test(path) && !path.endsWith('haproxy.service'),
-        )
-        .map((path) => [path, machine.text(path).replace(/--advertise-address=[\d.]+/, '')]),
-    ),
-    servers: Object.entries(machine.facts.kubeconfigs).map(([path, { server }]) => `${path} ${server}`),
-    units: Object.keys(machine.facts.units).filter((unit) => machine.isRunning(unit)),
-  }));
-  return { machines, members: world.cluster?.members, configMaps: world.cluster?.configMaps };
-}
+vi.setConfig({ testTimeout: isWhole ? 0 : 300_000 });
 
 describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s', async (layout) => {
   const before = foreign(layout);
-  const planned = await preview(before).catch(async (cause: unknown) => {
-    throw new Error(`${layout}: ${await reasonsAgainst(before)}`, { cause });
-  });
-  const loaded = await load(planned.loaded.text);
+  const loaded = await completedFile(before);
   const after = copyWorld(before, loaded.cluster);
-  const problems = await adopted(after, loaded);
+  const { planned, outcome } = await adoptOn(after, loaded);
 
-  it('has an empty plan after its adoption, and no node was drained', async () => {
-    expect(problems).toEqual([]);
-    expect((await preview(before)).plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action.kind === 'node-drained'))).toEqual([]);
+  it('passes verify and has an empty plan after its adoption, and no node was drained', async () => {
+    expect([outcome?.failed, after.violations, await verifyWorld(after, loaded.cluster), (await planOn(after, loaded)).plan.steps]).toEqual([[], [], [], []]);
+    expect(planned.plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action.kind === 'node-drained'))).toEqual([]);
     expect(after.cluster?.members.map(({ id, name }) => `${id} ${name}`)).toEqual(deployed.cluster?.members.map(({ id, name }) => `${id} ${name}`));
     expect((await preview(after, loaded)).plan.steps).toEqual([]);
   });
@@ -101,6 +48,7 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect(await run(undoOn, world, loaded)).toEqual([]);
     expect(layoutOf(world)).toEqual(layoutOf(before));
     await expect(planOn(world, loaded)).rejects.toThrow('kubewright did not create');
+    expect((await checkOn(world, loaded)).loaded?.text).toBe(loaded.text);
   });
 
   it('changes only after --finish: it gains a worker and is upgraded', async () => {
@@ -110,6 +58,7 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect(await run(finishOn, world, loaded)).toEqual([]);
     await expect(undoOn(world, loaded)).rejects.toThrow('has ended the way back');
     expect(await run(applyOn, world, grown)).toEqual([]);
+    if (layout === 'kubeadm' && !isWhole) return;
     // The images of the simulation have no ipset, which the mode ipvs needs.
     const switched = await load(grown.text.replace('mode: ipvs', 'mode: nftables'));
     expect(await run(applyOn, world, switched)).toEqual([]);
@@ -134,28 +83,33 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect(after.machine('w-1').text(KUBELET_CONFIG)).toContain('address: 10.0.0.21');
   });
 
+  it('leaves Calico and the DNS cache as they are', () => {
+    const others = ({ cluster }: SimWorld): readonly unknown[] => ['calico-node', 'nodelocaldns'].map((name) => cluster?.workloads[`kube-system/DaemonSet/${name}`]?.annotations);
+    expect(others(after)).toEqual([{}, {}]);
+    expect(Object.keys(after.cluster?.workloads ?? {})).toEqual(Object.keys(before.cluster?.workloads ?? {}));
+  });
+
+  it('rejects images with which ipvs does not work', async () => {
+    const { release, artifacts } = madeFor('1.36.3');
+    const planning = planClusterAdoption(loaded, { ...contextOf(new SimOperator(before)), artifacts: sourceAtHand(release, artifacts) });
+    await expect(before.clock.drive(planning)).rejects.toThrow('kube-proxy would not work with these images');
+  });
+
   const undone = async (world: SimWorld): Promise<readonly string[]> => {
     const found = await run(undoOn, world, loaded);
     expect(layoutOf(world)).toEqual(layoutOf(before));
     return found;
   };
   it.each([
-    ['an adoption, and then continued', { command: adoptOn, from: before, goOn: (world: SimWorld) => adopted(world, loaded) }],
-    ['an adoption, and then undone', { command: adoptOn, from: before, goOn: undone }],
-    ['an undo, and then continued', { command: undoOn, from: after, goOn: undone }],
-  ])('survives kills and power cuts during %s', async (_name, { command, from, goOn }) => {
-    const swept = await sweepCommand({ loaded, command, copyOf: () => copyWorld(from, loaded.cluster), goOn });
-    for (const mishap of process.env['KUBEWRIGHT_SWEEP'] === 'all' ? swept.turns : swept.turns.slice(0, 1)) expect(await swept.afterMishaps(mishap)).toEqual([]);
-    expect(await swept.afterCuts()).toEqual([]);
+    ['an adoption, and then continued', { command: adoptOn, from: before, turn: 1, goOn: (world: SimWorld) => adopted(world, loaded) }],
+    ['an adoption, and then undone', { command: adoptOn, from: before, turn: 2, goOn: undone }],
+    ['an undo, and then continued', { command: undoOn, from: after, turn: 3, goOn: undone }],
+  ])('survives kills and power cuts during %s', async (_name, { command, from, turn, goOn }) => {
+    const swept = await sweepCommand({ loaded, command, copyOf: () => copyWorld(from, loaded.cluster), goOn, sample: 1 });
+    for (const mishap of isWhole ? swept.turns : swept.turns.slice(turn, turn + 1)) expect(await swept.afterMishaps(mishap)).toEqual([]);
+    expect(isWhole || turn !== 1 ? await swept.afterCuts() : []).toEqual([]);
   });
 });
-
-async function reasonsAgainst(world: SimWorld, loaded = draft): Promise<string> {
-  const error: unknown = await preview(world, loaded).catch((thrown: unknown) => thrown);
-  if (!(error instanceof AppError) || error.code !== 'refused') throw new Error('the adoption was not rejected', { cause: error });
-  const { findings } = error.answer as ReportJson;
-  return findings.flatMap(({ severity, code, node: name = '', evidence }) => (severity === 'error' ? [`${code} ${name}: ${evidence.join('; ')}`] : [])).join('\n');
-}
 
 it('lists every reason against an adoption at once, and prints no secret', async () => {
   const world = foreign('kubespray');

@@ -1,7 +1,9 @@
 import { printTexts } from '../facts/probes/file-texts.ts';
-import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { etcdScript } from '../facts/observe/cluster-script.ts';
+import { known } from '../plan/fact.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
-import { encodeCluster } from './encode-cluster.ts';
+import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
@@ -12,13 +14,22 @@ const SIM_ETCD_VERSION = '3.6.8';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const RUNC = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n";
 
+/** The answer to `etcdScript` for members on other machines. Undefined for any other script. */
+export function encodeMembersAt(world: SimWorld, machine: SimMachine, script: string): string | undefined {
+  const servers = /--endpoints=(https:\/\/(?!127\.)[^\s']+)/.exec(script)?.[1]?.split(',');
+  if (servers === undefined || script !== etcdScript(servers)) return undefined;
+  const seen = world.clusterVia(machine);
+  const isAnswered = seen.state === 'known' && world.answersAt(servers) && machine.has(`${PKI_DIR}/etcd/healthcheck-client.crt`);
+  return isAnswered ? encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) }) : encodeNoCluster('context deadline exceeded');
+}
+
 /** The answer to `surveyScript`. It has the texts of all files. */
 export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
   const running = machine.observed(0).processes.map(({ name, args }) => ({ args, unit: name === 'kubelet' ? 'kubelet.service' : '' }));
   const ofUnit = machine.isRunning(ETCD_UNIT) && !machine.has(manifestPath('etcd')) ? [{ args: machine.text(ETCD_UNIT_COMMAND).split('\n'), unit: ETCD_UNIT }] : [];
   const processes = [...running, ...ofUnit, { args: ['/usr/local/bin/containerd'], unit: 'containerd.service' }];
   const seen = world.clusterVia(machine);
-  const ofCluster = seen.state === 'known' ? (JSON.parse(encodeCluster(seen.value)) as Record<string, string>) : {};
+  const ofCluster = seen.state === 'known' ? (JSON.parse(encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })) as Record<string, string>) : {};
   const status = Buffer.from(ofCluster['status'] ?? '', 'base64').toString('utf8');
   const sections = {
     texts: printTexts(machine.paths('/').map((path) => [path, machine.text(path)] as const)),

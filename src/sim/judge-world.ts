@@ -29,6 +29,13 @@ const OF_ALL_MEMBERS: ReadonlySet<string> = new Set(['/etc/kubewright/api-proxy.
 /** Lists everything that is wrong in the world after a complete deployment. */
 export async function judgeWorld(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
   const expected = expectedOf(cluster);
+  const findings = await verifyWorld(world, cluster);
+  return [...world.violations, ...judgeDeeds(world, expected), ...judgeRemains(world), ...findings, ...judgeBytes(world, expected)];
+}
+
+/** What `verify` finds, as far as that needs no pods. */
+export async function verifyWorld(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
+  const expected = expectedOf(cluster);
   const { fleet } = new SimOperator(world);
   const snapshot = await world.clock.drive(
     observeFleet(
@@ -37,7 +44,7 @@ export async function judgeWorld(world: SimWorld, cluster: Cluster): Promise<rea
       { signal: new AbortController().signal, controlPlanes: controlPlaneIds(expected.nodes) },
     ),
   );
-  return [...world.violations, ...judgeDeeds(world, expected), ...judgeRemains(world), ...judgeRules(expected, snapshot, cluster), ...judgeBytes(world, expected)];
+  return judgeRules(expected, snapshot, cluster);
 }
 
 /**

@@ -1,4 +1,6 @@
 import type { ClusterFacts } from '../facts/cluster-facts.ts';
+import { ADMIN_CONF } from '../facts/kubernetes-paths.ts';
+import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import type { Phase } from './kubeadm-init.ts';
 import type { Restarting } from './sim-world.ts';
 import { forgetApiServerKeys } from './tokens-in-use.ts';
@@ -52,7 +54,9 @@ export async function whileDown({ world, machine }: Work, what: Restarting, mean
 
 /** Records a violation unless all other control planes serve. Upgrades, renewals and rotations need that. */
 export function expectOthersServing({ world, machine }: Work): void {
-  const away = [...world.machines.values()].filter((other) => other !== machine && world.memberOf(other) !== undefined && !world.isServing(other));
+  // Before an adoption, a worker may run a member.
+  const isWorker = (other: Work['machine']): boolean => other.isRunning(ETCD_UNIT) && !other.has(ADMIN_CONF);
+  const away = [...world.machines.values()].filter((other) => other !== machine && world.memberOf(other) !== undefined && !isWorker(other) && !world.isServing(other));
   if (away.length > 0) world.violations.push(`${machine.name} restarts while ${away.map(({ name }) => name).join(', ')} does not serve`);
 }
 

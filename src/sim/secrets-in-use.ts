@@ -1,4 +1,4 @@
-import { manifestPath } from '../facts/kubernetes-paths.ts';
+import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import type { EncryptionKey } from '../model/encryption-config.ts';
 import { ENCRYPTION_FLAG, encryptionKeysIn, PLAIN_TEXT } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
@@ -10,6 +10,9 @@ import type { SimWorld } from './sim-world.ts';
 const LOOK_EVERY_MS = 60_000;
 const SPREAD_MS = 17_000;
 
+/** The configuration of an API server that other software has set up. */
+export const FOREIGN_KEYS = `${PKI_DIR}/secrets_encryption.yaml`;
+
 const idOf = ({ name, secret }: EncryptionKey): string => `${name} ${secret}`;
 /** The simulation asks for the keys of each API server at every moment. */
 const recent = keepRecent<readonly string[]>(20);
@@ -18,7 +21,7 @@ const hasFlag = (server: SimMachine): boolean => server.text(manifestPath('kube-
 
 /** The keys that the API server on this machine has loaded. */
 export function keysInUse(server: SimMachine): readonly string[] {
-  if (!hasFlag(server)) return [idOf({ name: PLAIN_TEXT, secret: '' })];
+  if (!hasFlag(server)) return (encryptionKeysIn(server.text(FOREIGN_KEYS)) ?? [{ name: PLAIN_TEXT, secret: '' }]).map(idOf);
   const text = server.memory.encryption?.text ?? '';
   return recent(text, () => (encryptionKeysIn(text) ?? []).map(idOf));
 }

@@ -12,6 +12,8 @@ export interface SimMember {
   readonly peerURL: string;
   readonly clientURL: string;
   readonly isLearner: boolean;
+  /** It runs on a machine that the simulation does not have. */
+  readonly elsewhere?: 'up' | 'down';
   readonly database?: EtcdDatabase;
   readonly alarms?: readonly EtcdAlarm[];
 }

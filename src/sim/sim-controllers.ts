@@ -21,7 +21,8 @@ export function settleWorld(world: SimWorld): void {
     startEtcd(world, machine);
   }
   // The contents of etcd exist as long as any member has data.
-  if ([...world.machines.values()].every(({ etcdMemberId }) => etcdMemberId === undefined)) world.cluster = undefined;
+  const isElsewhere = world.cluster?.members.some(({ elsewhere }) => elsewhere !== undefined) === true;
+  if (!isElsewhere && [...world.machines.values()].every(({ etcdMemberId }) => etcdMemberId === undefined)) world.cluster = undefined;
   for (const machine of world.machines.values()) {
     bootstrap(world, machine);
     register(world, machine);

@@ -31,7 +31,7 @@ import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
 import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
 import { updatesAnswer } from './reboot-effects.ts';
 import { SURVEY_MARK } from '../facts/adoption/survey.ts';
-import { encodeSurvey } from './encode-survey.ts';
+import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -150,6 +150,8 @@ export class SimOperator {
     if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
     if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
     if (script.startsWith(conditionsScript([]))) return world.conditions();
+    const members = encodeMembersAt(world, machine, script);
+    if (members !== undefined) return members;
     if (script.includes('/readyz')) return world.isServing(machine) ? 'ok' : 'no';
     useSecrets(world);
     return encodeHost({ ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) }, askedBy(script), script.includes(LEDGER_STATE) ? ledgerAnswer(machine) : '');

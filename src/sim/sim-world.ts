@@ -125,6 +125,7 @@ export class SimWorld {
   }
 
   isAlive(member: SimMember): boolean {
+    if (member.elsewhere !== undefined) return member.elsewhere === 'up';
     const address = new URL(member.peerURL).hostname;
     return [...this.machines.values()].some(
       (machine) =>
@@ -146,10 +147,27 @@ export class SimWorld {
     return hasQuorum(voters.length, voters.filter((member) => this.isAlive(member)).length);
   }
 
-  /** Whether the API server on this machine is ready. It uses the etcd on the same machine, which must be a voter and see a quorum. */
+  /** Whether the API server on this machine is ready. It needs a voter that sees a quorum. Only before an adoption may that be on another machine. */
   isServing(machine: SimMachine): boolean {
-    const member = this.#restarting.has(machine) ? undefined : this.memberOf(machine);
-    return member !== undefined && !member.isLearner && this.isAlive(member) && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum();
+    if (this.#restarting.has(machine)) return false;
+    const servers = etcdServersOf(machine);
+    const hasVoter = servers === undefined ? this.#hasOwnVoter(machine) : machine.hasKubelet && this.answersAt(servers);
+    return hasVoter && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum();
+  }
+
+  /** Whether a running voter has one of these client URLs. */
+  answersAt(servers: readonly string[]): boolean {
+    return this.cluster?.members.some((member) => servers.includes(member.clientURL) && !member.isLearner && this.isAlive(member)) === true;
+  }
+
+  /** The members as any voter lists them. */
+  memberFacts(): readonly EtcdMemberFact[] {
+    return (this.cluster?.members ?? []).map((member, index) => this.#memberFact(member, index));
+  }
+
+  #hasOwnVoter(machine: SimMachine): boolean {
+    const member = this.memberOf(machine);
+    return member !== undefined && !member.isLearner && this.isAlive(member);
   }
 
   /** Whether a connection from this machine to this server gets an answer. */
@@ -174,7 +192,8 @@ export class SimWorld {
       nodes: Object.fromEntries(nodes),
       configMaps: cluster.configMaps,
       apiEndpoints: this.#endpoints(),
-      etcdMembers: known(cluster.members.map((member, index) => this.#memberFact(member, index))),
+      etcdMembers:
+        etcdServersOf(machine) === undefined || (this.#hasOwnVoter(machine) && machine.has(ETCD_PEER)) ? known(this.memberFacts()) : unknown('etcdctl reaches no member'),
       workloads: Object.fromEntries(workloads),
       services: cluster.services,
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
@@ -202,10 +221,16 @@ export class SimWorld {
   /** A node is Ready if its kubelet has registered and there is a network plugin. */
   isReady(name: string): boolean {
     const hasNetwork =
-      Object.keys(this.cluster?.workloads ?? {}).some((workload) => workload.includes('flannel')) ||
+      Object.keys(this.cluster?.workloads ?? {}).some((workload) => /flannel|calico-node/.test(workload)) ||
       Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
     return hasNetwork && [...this.machines.values()].some((machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered);
   }
+}
+
+/** The members that the API server on this machine uses. Undefined if it uses the one next to it. */
+export function etcdServersOf(machine: SimMachine): readonly string[] | undefined {
+  const servers = /--etcd-servers=([^"'\s]+)/.exec(machine.text(manifestPath('kube-apiserver')))?.[1];
+  return servers === undefined || servers.includes('//127.0.0.1:') ? undefined : servers.split(',');
 }
 
 /** The simulation has no pods. A workload has one, unless the cluster file has scaled it. */

@@ -29,9 +29,9 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
       later.filter((phase) => !isOfPod(phase)),
     );
   },
-  'etcd-saved': async ({ node }, { world, machine, pause }) => {
+  'etcd-saved': async ({ node, server }, { world, machine, pause }) => {
     await pause();
-    const member = world.memberOf(machine);
+    const member = server === undefined ? world.memberOf(machine) : world.cluster?.members.find(({ clientURL }) => clientURL === server);
     if (member === undefined || !world.isAlive(member)) throw new ScriptFailed(`the etcd member of ${node} is not healthy`);
   },
   'upgrade-proven': (_action, work) => awaitOn(work, 60, () => work.world.isServing(work.machine)),

@@ -35,6 +35,14 @@ it('backs up and restores, and a Secret from before the adoption stays readable'
   writeFileSync(identity, key, { mode: 0o600 });
   const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
   const { name } = (parse(readFileSync(file, 'utf8')) as { readonly metadata: { readonly name: string } }).metadata;
-  await mustKubewright(['restore', (JSON.parse(made.stdout) as { readonly path: string }).path, '--identity', identity, '--allow', `restore=${name},replace=${name}`, ...UNATTENDED]);
+  await mustKubewright([
+    'restore',
+    (JSON.parse(made.stdout) as { readonly path: string }).path,
+    '--identity',
+    identity,
+    '--allow',
+    `restore=${name},replace=${name}`,
+    ...UNATTENDED,
+  ]);
   expect(await oldSecret()).toBe(btoa('kept'));
 });

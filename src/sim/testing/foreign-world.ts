@@ -2,6 +2,7 @@ import { stringify } from 'yaml';
 import { ETCD_CERTIFICATE_FILES } from '../../actions/kinds/etcd-certificates.ts';
 import { ADMIN_CONF, KUBELET_CONF, KUBELET_CONFIG, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { ENCRYPTION_FLAG, PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { LOCAL_BALANCERS, UNIT_ETCD_CA } from '../../planners/adopt/found-cluster.ts';
 import { ETCD_UNIT } from '../../shell/adoption-paths.ts';
@@ -12,11 +13,12 @@ import { parseYamlOnce } from '../kubeadm-documents.ts';
 import type { ClusterDocument } from '../kubeadm-documents.ts';
 import { writeManifests } from '../kubeadm-files.ts';
 import { NO_LINES } from '../ledger-on-disk.ts';
+import { FOREIGN_KEYS } from '../secrets-in-use.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import type { SimWorld } from '../sim-world.ts';
 import { makeOlder } from './older-world.ts';
 
-/** `kubespray`: etcd as a unit, a balancer on workers, the shared advertise-address, ipvs, a DNS cache and Calico's flags. `kubeadm`: no endpoint. */
+/** `kubespray`: etcd as a unit, a balancer on workers, the shared advertise-address, ipvs, a DNS cache and Calico. `kubeadm`: no endpoint. */
 export type Layout = 'kubespray' | 'kubeadm';
 
 const UNITS = '/etc/systemd/system';
@@ -35,6 +37,7 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
     if (controlPlanes.includes(machine)) changeControlPlane(world, machine, { document, layout, server });
     else machine.configure(KUBELET_CONF, { ...machine.facts.kubeconfigs[KUBELET_CONF], server: layout === 'kubespray' ? 'https://localhost:6443' : server });
     if (layout === 'kubespray' && !controlPlanes.includes(machine)) machine.write(present(LOCAL_BALANCERS[0]), 'kind: Pod\n');
+    if (layout === 'kubespray') addInterfaces(machine);
     machine.start('kubelet.service');
     machine.hasRegistered = true;
   }
@@ -52,7 +55,33 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
     }),
   };
   const own = Object.entries(objects.workloads).filter(([name]) => /coredns|kube-proxy|flannel/.test(name));
-  objects.workloads = Object.fromEntries(own.map(([name, workload]) => [name, { ...workload, annotations: {} }]));
+  const namesOf = (name: string): readonly string[] =>
+    layout === 'kubespray' && name.includes('flannel') ? ['kube-system/DaemonSet/calico-node', 'kube-system/DaemonSet/nodelocaldns'] : [name];
+  objects.workloads = Object.fromEntries(own.flatMap(([name, workload]) => namesOf(name).map((each) => [each, { ...workload, annotations: {} }])));
+}
+
+/** With ipvs and the DNS cache, all nodes have the same addresses on two dummy interfaces. */
+function addInterfaces(machine: SimMachine): void {
+  const more = [
+    ['kube-ipvs0', '10.96.0.1'],
+    ['kube-ipvs0', '10.96.0.3'],
+    ['nodelocaldns', '169.254.25.10'],
+    ['vxlan.calico', `10.244.${machine.address.split('.')[3] ?? ''}.0`],
+  ] as const;
+  machine.facts = { ...machine.facts, addresses: [...machine.facts.addresses, ...more.map(([link, address]) => ({ interface: link, address, prefixLength: 32 }))] };
+}
+
+/** Lets all API servers encrypt Secrets as Kubespray's do: with one key, and they also read plain text. */
+export function encryptLikeKubespray(world: SimWorld): void {
+  const keys = [
+    { name: 'key', secret: Buffer.alloc(32, 'k').toString('base64') },
+    { name: PLAIN_TEXT, secret: '' },
+  ];
+  for (const machine of [...world.machines.values()].filter((each) => each.has(ADMIN_CONF))) {
+    const text = machine.text(manifestPath('kube-apiserver')).replace('"kube-apiserver",', `$&"--${ENCRYPTION_FLAG}=${FOREIGN_KEYS}",`);
+    machine.write(manifestPath('kube-apiserver'), text);
+    machine.write(FOREIGN_KEYS, encryptionConfig(keys));
+  }
 }
 
 function ofKubespray(controlPlanes: readonly SimMachine[]): object {
@@ -60,14 +89,17 @@ function ofKubespray(controlPlanes: readonly SimMachine[]): object {
   const servers = controlPlanes.map((machine) => `https://${machine.address}:2379`).join(',');
   return {
     controlPlaneEndpoint: `${address}:6443`,
-    apiServer: flags({
-      'advertise-address': address,
-      'anonymous-auth': 'True',
-      'bind-address': '::',
-      'etcd-servers': servers,
-      'etcd-cafile': UNIT_ETCD_CA.authority,
-      'event-ttl': '1h0m0s',
-    }),
+    apiServer: {
+      extraVolumes: [{ name: 'k8s-certs', hostPath: PKI_DIR, mountPath: PKI_DIR, pathType: 'DirectoryOrCreate' }],
+      ...flags({
+        'advertise-address': address,
+        'anonymous-auth': 'True',
+        'bind-address': '::',
+        'etcd-servers': servers,
+        'etcd-cafile': UNIT_ETCD_CA.authority,
+        'event-ttl': '1h0m0s',
+      }),
+    },
     controllerManager: flags({ 'allocate-node-cidrs': 'false', 'node-monitor-grace-period': '40s', profiling: 'False' }),
   };
 }
@@ -96,7 +128,12 @@ function changeControlPlane(
   { document, layout, server }: { readonly document: ClusterDocument; readonly layout: Layout; readonly server: string },
 ): void {
   const certificate = present(machine.facts.certificates[`${PKI_DIR}/apiserver.crt`]);
-  machine.certify(`${PKI_DIR}/apiserver.crt`, { ...certificate, names: [...certificate.names.filter((name) => !name.includes('kubewright')), 'localhost'] });
+  const others = layout === 'kubespray' ? [...world.machines.values()].filter((other) => other !== machine && world.memberOf(other) !== undefined) : [];
+  machine.certify(`${PKI_DIR}/apiserver.crt`, {
+    ...certificate,
+    names: [...certificate.names.filter((name) => !name.includes('kubewright')), 'localhost', ...others.map(({ name }) => name)],
+    addresses: [...certificate.addresses, ...others.map(({ address }) => address)],
+  });
   writeManifests(machine, { name: machine.name, advertiseAddress: machine.address, kubeletArgs: [], token: '', pins: [], endpoint: '' }, document);
   machine.configure(ADMIN_CONF, { ...machine.facts.kubeconfigs[ADMIN_CONF], server });
   if (server.includes(`//${machine.address}:`)) machine.write(SUPER_ADMIN_CONF, 'secret');

@@ -15,6 +15,10 @@ interface Sweep {
   readonly copyOf: () => SimWorld;
   /** Runs the command once more, and returns everything that is wrong afterwards. With `isApplied`, `apply` runs before it. */
   readonly goOn: (world: SimWorld, how: { readonly isApplied: boolean }) => Promise<readonly string[]>;
+  /** The number of points of each kind, unless the sweep is whole. */
+  readonly sample?: number;
+  /** Matches the IDs of the steps from which they are chosen. */
+  readonly steps?: RegExp;
 }
 
 /** A command that ran to its end, and what happens if it is interrupted anywhere. */
@@ -30,20 +34,26 @@ export interface SweptCommand {
 }
 
 /** Runs the command, and finds the points at which it can be interrupted. */
-export async function sweepCommand({ loaded, command, copyOf, goOn }: Sweep): Promise<SweptCommand> {
+export async function sweepCommand({ loaded, command, copyOf, goOn, sample = SAMPLE, steps }: Sweep): Promise<SweptCommand> {
   const world = copyOf();
   const moments: number[] = [];
-  world.onMoment = (_machine, number) => moments.push(number);
+  const chosen: number[] = [];
+  const isChosen = (step: unknown): boolean => steps?.test(String(step)) !== false;
+  world.onMoment = ({ jobs }, number) => {
+    moments.push(number);
+    if (isChosen(jobs.at(-1)?.request.stepId)) chosen.push(number);
+  };
   const end = await command(world, loaded);
   world.onMoment = () => undefined;
   const all = end.records.map((_record: RunEvent, index) => index + 1);
+  const records = end.records.flatMap((record, index) => (isChosen('step' in record ? record.step : '') ? [index + 1] : []));
   return {
     world,
     end,
     turns: Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })),
     afterMishaps: async ({ turn, ...mishap }) => {
       const problems: string[] = [];
-      for (const at of pointsOf(all, all, { sample: SAMPLE, turn })) {
+      for (const at of pointsOf(all, records, { sample, turn })) {
         const copy = copyOf();
         await withMishap(copy, loaded, { mishap, at, command });
         problems.push(...(await goOn(copy, { isApplied: turn % 2 === 1 })).map((problem) => `at ${at}, record ${JSON.stringify(end.records[at - 1])}: ${problem}`));
@@ -52,7 +62,7 @@ export async function sweepCommand({ loaded, command, copyOf, goOn }: Sweep): Pr
     },
     afterCuts: async () => {
       const problems: string[] = [];
-      for (const at of pointsOf(moments, moments, { sample: SAMPLE, turn: 1 })) {
+      for (const at of pointsOf(moments, chosen, { sample, turn: 1 })) {
         const copy = copyOf();
         await cutWithin(copy, loaded, at, command);
         problems.push(...(await goOn(copy, { isApplied: false })).map((problem) => `at ${at}: ${problem}`));
