@@ -51,8 +51,9 @@ export function planKubelet(adoption: Adoption, node: AdoptedNode, turns: Turns,
       means({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
       write(KUBELET_CONFIG, nodeText({ ...wantedKubelet(planning, context), containerRuntimeEndpoint: `unix://${RUNTIME_SOCKET}` })),
       write(KUBELET_FLAGS, kubeletFlagsText(context, found.address)),
-      ...own.toSorted((a, b) => isUnitFile(a) - isUnitFile(b)),
+      // No fact shows with which kubeconfig a kubelet has started. One that runs with the new unit has the new one.
       ...serverGoals(board, context, KUBELET_CONF, isControlPlane(context) ? apiServerOf(context) : endpointServer(context)),
+      ...own.toSorted((a, b) => isUnitFile(a) - isUnitFile(b)),
       goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(planning.wide), onChange: 'restart' }),
     ]),
   });

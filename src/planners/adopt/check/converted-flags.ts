@@ -1,6 +1,6 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
 import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../../model/etcd-35.ts';
-import { controlPlanesOf, hasEtcdUnit } from '../found-cluster.ts';
+import { controlPlanesOf, etcdVersionsOf, getsEtcdPod } from '../found-cluster.ts';
 import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 
@@ -45,7 +45,7 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
   if (name === 'advertise-address' && value !== node.address && controlPlanesOf(found).some(({ address }) => address === value))
     return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
-  if (hasEtcdUnit(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
+  if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
   return { flag };
 }
 
@@ -62,11 +62,11 @@ const OF_FIRST_START = /^initial-cluster(-state|-token)?$/;
 const OF_CERTIFICATES = /^(peer-)?(cert-file|key-file|trusted-ca-file)$/;
 const PROBED = 'http://127.0.0.1:2381';
 
-function ofEtcd(flag: Flag, { node }: Place): Converted {
+function ofEtcd(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
   if (OF_FIRST_START.test(name)) return {};
   if (name === 'enable-v2') return { note: 'stops serving the API v2, which Kubernetes does not use' };
-  if (isEtcd35(node.survey.etcdVersions[0]) && Object.hasOwn(KUBEADM_FLAGS_OF_35, name)) return { flag };
+  if (isEtcd35(etcdVersionsOf(found)[0]) && Object.hasOwn(KUBEADM_FLAGS_OF_35, name)) return { flag };
   if (name === 'listen-client-urls')
     return {
       flag: [
@@ -77,7 +77,7 @@ function ofEtcd(flag: Flag, { node }: Place): Converted {
           .join(','),
       ],
     };
-  if (!hasEtcdUnit(node)) return { flag };
+  if (!getsEtcdPod(node)) return { flag };
   // kubeadm turns the check on with a feature gate.
   if (name === 'name' || OF_CERTIFICATES.test(name) || `${name}=${value}` === 'experimental-initial-corrupt-check=true') return {};
   if (name === 'experimental-watch-progress-notify-interval') return { flag: ['watch-progress-notify-interval', value] };
