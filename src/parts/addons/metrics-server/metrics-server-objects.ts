@@ -100,10 +100,10 @@ const argsOf = (defaults: Features) => (defaults.has('signed-kubelet-certificate
 const probe = <const P extends '/livez' | '/readyz'>(path: P) =>
   ({ httpGet: { path, port: 'https', scheme: 'HTTPS' }, periodSeconds: 5, failureThreshold: 3, initialDelaySeconds: 0 }) as const;
 
-/** metrics-server makes RSA keys before it listens. Without a startup probe, the kubelet ends it after 15 s, so it never starts on a slow node. */
+/** metrics-server makes RSA keys before it listens. Without a startup probe, the kubelet ends it after 15 s, so it never starts on a slow node. On a busy one, a restart would only add load. */
 function probesOf(defaults: Features) {
   if (!defaults.has('patient-metrics-probes')) return { livenessProbe: probe('/livez'), readinessProbe: probe('/readyz') } as const;
-  const livenessProbe = { ...probe('/livez'), timeoutSeconds: 5 } as const;
+  const livenessProbe = { ...probe('/livez'), timeoutSeconds: 5, failureThreshold: 24 } as const;
   return { startupProbe: { ...livenessProbe, failureThreshold: 60 }, livenessProbe, readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5 } } as const;
 }
 

@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, watch, writeFileSync } fro
 import type { FSWatcher } from 'node:fs';
 import { dirname } from 'node:path';
 import { parse, stringify } from 'yaml';
-import type { Action } from '../../src/actions/action.ts';
-import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
-import { writePki } from '../../src/actions/testing/write-pki.ts';
-import { defaultVersion } from '../../src/catalogue/catalogue.ts';
-import { ETCD_DATA, PKI_DIR, manifestPath } from '../../src/facts/kubernetes-paths.ts';
-import { OWN_MEMBER } from '../../src/shell/kubectl.ts';
-import { freePort } from './free-port.ts';
+import type { Action } from '../../../src/actions/action.ts';
+import { FakeRoot } from '../../../src/actions/testing/run-compiled.ts';
+import { writePki } from '../../../src/actions/testing/write-pki.ts';
+import { defaultVersion } from '../../../src/catalogue/catalogue.ts';
+import { ETCD_DATA, PKI_DIR, manifestPath } from '../../../src/facts/kubernetes-paths.ts';
+import { OWN_MEMBER } from '../../../src/shell/kubectl.ts';
+import { freePort } from '../../artifacts/free-port.ts';
 
 export type Programs = Readonly<Record<'etcd' | 'etcdctl' | 'kubeadm', string>>;
 

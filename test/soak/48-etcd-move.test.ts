@@ -11,8 +11,8 @@ import { etcdMemberSections, parseEtcdMembers } from '../../src/facts/probes/etc
 import { slotId } from '../../src/plan/plan.ts';
 import { etcdGatewayShell } from '../../src/shell/etcd-gateway-shell.ts';
 import { pollUntil } from '../../src/util/poll.ts';
-import { EtcdMachine } from './etcd-machine.ts';
-import type { Programs } from './etcd-machine.ts';
+import { EtcdMachine } from '../lab-support/adoption/etcd-machine.ts';
+import type { Programs } from '../lab-support/adoption/etcd-machine.ts';
 
 // The scripts with which an adoption changes etcd, against real members. At first, one runs on another machine and one as a unit on cp-1. Each test continues
 // with the members of the test before.
