@@ -31,9 +31,9 @@ const choose = (answers: boolean) =>
   chooseMaker(known, {
     signal: new AbortController().signal,
     root,
-    isReachable: async () => {
+    askUpstream: async () => {
       asked += 1;
-      return answers;
+      return answers ? undefined : 'the proxy answered with status 407';
     },
   });
 
@@ -47,6 +47,10 @@ it.each<{ readonly what: string; readonly filled: readonly MakerName[]; readonly
   for (const each of filled) await fill(each);
   expect(await choose(answers)).toMatchObject({ maker });
   expect(asked).toBe(questions);
+});
+
+it('says why it does not download', async () => {
+  expect(await choose(false)).toEqual({ maker: 'go', why: 'the servers of source upstream are unreachable (the proxy answered with status 407)' });
 });
 
 it('does not take half a cache for a whole one', async () => {

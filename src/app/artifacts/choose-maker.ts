@@ -3,7 +3,7 @@ import { clusterArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
 import type { HeldArtifacts, MakerName, MakerOptions } from '../../artifacts/maker.ts';
 import { makerGraph, makerNames, releaseFrom, releasesFrom } from '../../artifacts/maker.ts';
-import { answersForUpstream } from '../../artifacts/upstream/reachability.ts';
+import { upstreamProblem } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
@@ -19,19 +19,20 @@ export interface ChosenMaker {
 
 export interface MakerChoice extends Pick<MakerOptions, 'root'> {
   readonly signal: AbortSignal;
-  /** Whether upstream's servers answer from here. */
-  readonly isReachable?: (release: Release, signal: AbortSignal) => Promise<boolean>;
+  /** Why upstream's servers cannot be used from here, or undefined if they answer. */
+  readonly askUpstream?: (release: Release, signal: AbortSignal) => Promise<string | undefined>;
 }
 
 /**
  * Chooses a source if the user named none. The first choice is a source whose artifacts are all in the cache, which needs no network. The next one is upstream
  * if its servers answer, then Go modules.
  */
-export async function chooseMaker(release: Release, { signal, root, isReachable = answersForUpstream }: MakerChoice): Promise<ChosenMaker> {
+export async function chooseMaker(release: Release, { signal, root, askUpstream = upstreamProblem }: MakerChoice): Promise<ChosenMaker> {
   const cached = await makerInCache(release, root);
   if (cached !== undefined) return { maker: cached, why: await cachedWords(cached, release, root) };
-  if (await isReachable(release, signal)) return { maker: 'upstream', why: 'its servers are reachable' };
-  return { maker: 'go', why: 'the servers of source upstream are unreachable' };
+  const problem = await askUpstream(release, signal);
+  if (problem === undefined) return { maker: 'upstream', why: 'its servers are reachable' };
+  return { maker: 'go', why: `the servers of source upstream are unreachable (${problem})` };
 }
 
 async function cachedWords(maker: MakerName, release: Release, root: string | undefined): Promise<string> {

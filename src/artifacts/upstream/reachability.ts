@@ -8,16 +8,18 @@ import { sitesHere } from './sites.ts';
 
 const PATIENCE_MS = 10_000;
 
-/** Whether upstream's sites answer. Downloads one small file of this release. */
-export async function answersForUpstream(release: Release, signal: AbortSignal, sites: UpstreamSites = sitesHere()): Promise<boolean> {
+/** Why upstream's sites cannot be used, or undefined if they answer. Downloads one small file of this release. */
+export async function upstreamProblem(release: Release, signal: AbortSignal, sites: UpstreamSites = sitesHere()): Promise<string | undefined> {
   const [first] = publishedFiles(release, usualArchitecture(), sites);
-  if (first === undefined) return false;
+  if (first === undefined) return 'this release has no published files';
+  const patience = AbortSignal.timeout(PATIENCE_MS);
   try {
-    await fetchText(first.sumsUrl, { signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) });
-    return true;
+    await fetchText(first.sumsUrl, { signal: AbortSignal.any([signal, patience]) });
+    return undefined;
   } catch (cause) {
     signal.throwIfAborted();
-    if (cause instanceof AppError) return false;
+    if (patience.aborted) return `${first.sumsUrl} did not answer within ${PATIENCE_MS / 1000} s`;
+    if (cause instanceof AppError) return cause.message;
     throw cause;
   }
 }

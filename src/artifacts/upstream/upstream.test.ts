@@ -15,7 +15,7 @@ import { digestsOf, publish } from '../testing/published-release.ts';
 import type { UpstreamServer } from '../testing/upstream-server.ts';
 import { startUpstream } from '../testing/upstream-server.ts';
 import { recipeOf } from '../build-graph.ts';
-import { answersForUpstream } from './reachability.ts';
+import { upstreamProblem } from './reachability.ts';
 import type { Trust } from './trust.ts';
 import { trustHere } from './trust.ts';
 import { mirrorHere, mirrorSites, publicSites, sitesHere } from './sites.ts';
@@ -143,9 +143,9 @@ describe('source upstream', () => {
 
 describe('whether upstream answers', () => {
   it('is asked by one small file', async () => {
-    expect(await answersForUpstream(known, never, upstream.sites)).toBe(true);
+    expect(await upstreamProblem(known, never, upstream.sites)).toBeUndefined();
     expect(upstream.served).toEqual([pathEnding('/kubeadm.sha256')]);
     upstream.files.clear();
-    expect(await answersForUpstream(known, never, upstream.sites)).toBe(false);
+    expect(await upstreamProblem(known, never, upstream.sites)).toMatch(/kubeadm\.sha256 answered with status 404$/);
   });
 });

@@ -19,8 +19,8 @@ const SECOND_MS = 1000;
 
 export const UNREACHED = 'check that your workstation reaches this server. Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
 const STATUS_HINTS: Readonly<Record<number, string>> = {
-  403: 'check that your firewall or proxy allows this server (docs/offline.md lists the servers), or select another source with --source',
-  404: 'upstream has not published this version there. Select another source with --source',
+  403: 'check that your firewall or proxy allows this server (docs/downloads.md lists the servers), or select another source with --source',
+  404: 'this server does not have the file. Check the version of Kubernetes, and KUBEWRIGHT_UPSTREAM_MIRROR if it is set. Or select another source with --source',
   407: 'the proxy needs a login: write HTTPS_PROXY=http://USER:PASSWORD@HOST:PORT',
 };
 
