@@ -38,3 +38,10 @@ test('behind a jump the failure may be that of the jump host', () => {
 test.each([undefined, 22])('with port %s a host stands in known_hosts without brackets', (port) => {
   expect(sshFailure({ ...target, ...(port !== undefined && { port }) }, 'REMOTE HOST IDENTIFICATION HAS CHANGED').hint).toContain('ssh-keygen -R 10.0.0.11.');
 });
+
+test.each([
+  ['a key with a passphrase, which works by hand', '', 'ssh-add'],
+  ['a key that others can read', 'Load key "/home/ops/id": bad permissions\r\n', 'chmod 600'],
+])('%s', (_what, before, fix) => {
+  expect(sshFailure(target, `${before}root@10.0.0.11: Permission denied (publickey).`).hint).toContain(fix);
+});

@@ -13,6 +13,8 @@ interface Failure {
 }
 
 const SSH_PORT = 22;
+/** sshd accepts the login, prints this, and ends the session with exit code 1. */
+const EXPIRED_PASSWORD = /Password change required but no TTY available/;
 
 const byHand = (target: HostTarget): string => `to test the login: ${manualCommand(target)}`;
 
@@ -35,10 +37,23 @@ const FAILURES: readonly Failure[] = [
         : `add the host key to ${target.knownHostsFile}`,
   },
   {
+    pattern: EXPIRED_PASSWORD,
+    words: 'runs no commands, because the password of the login has expired',
+    passing: false,
+    hint: (target) => `log in once as ${target.user} with ssh, without a command, and set a new password`,
+  },
+  {
+    pattern: /Load key .*: bad permissions.*Permission denied/is,
+    words: 'rejected the login',
+    passing: false,
+    hint: (target) => `ssh ignored a key file that others can read. Run chmod 600 on it, and name the private key, not the .pub file; ${byHand(target)}`,
+  },
+  {
     pattern: /Permission denied|Too many authentication failures|No supported authentication methods/i,
     words: 'rejected the login',
     passing: false,
-    hint: (target) => `check the user (${target.user}) and the SSH key; ${byHand(target)}`,
+    hint: (target) =>
+      `check the user (${target.user}) and the SSH key. kubewright asks for no password, and a key with a passphrase must be in your ssh agent (ssh-add); ${byHand(target)}`,
   },
   {
     pattern: /Could not resolve hostname/i,
@@ -124,6 +139,11 @@ export function loginAnswered(target: HostTarget, said: readonly string[]): AppE
 /** Whether an sshd closed the connection before authentication. It may be that of the machine or of a jump host. */
 export function isDropped(stderr: string): boolean {
   return /kex_exchange_identification: |Connection (closed|reset) by (remote host|UNKNOWN|\S+) port/i.test(stderr) && !/Permission denied|Host key/i.test(stderr);
+}
+
+/** Whether sshd ran no command, because it first wants a new password. */
+export function isPasswordExpired(stderr: string): boolean {
+  return EXPIRED_PASSWORD.test(stderr);
 }
 
 /** Whether the limit of ssh ended while it waited for sshd's greeting. */

@@ -172,3 +172,14 @@ test('a login that runs a program of its own: what it said is the reason', async
     await forced.close();
   }
 });
+
+test('a login whose password has expired', async () => {
+  const forced = await startHostBench();
+  try {
+    forced.server.force("printf 'WARNING: Your password has expired.\\nPassword change required but no TTY available.\\n' >&2; exit 1");
+    await using opened = forced.open();
+    await expect(opened.host.read(':', { signal, timeoutMs: 5000 })).rejects.toMatchObject({ code: 'host-unreachable', retry: 'never', hint: containing('set a new password') });
+  } finally {
+    await forced.close();
+  }
+});
