@@ -22,7 +22,8 @@ const KUBELET_FLAGS: KeyMeaning = { to: ['kubelet.config'], how: 'write kubelet:
 
 /** Meanings by key, in lower case and without "-" and "_". The keys are from Kubespray, k0sctl, KubeOne, Talos, RKE and kubeadm, or are common guesses. */
 const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
-  ...each(['hosts', 'machines', 'servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
+  ...each(['hosts', 'servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
+  machines: { to: ['spec.machines'], how: 'write swap, selinux and firewall under spec.machines, and the list of machines under spec.nodes' },
   ...each(['masters', 'master', 'controlplanes', 'controlplanenodes', 'controllers', 'kubecontrolplane', 'kubemaster', 'managers'], CONTROL_PLANES),
   ...each(['workers', 'worker', 'workernodes', 'staticworkers', 'agents', 'minions', 'kubenode', 'kubenodes'], WORKERS),
   ...each(['etcdnodes', 'etcdhosts', 'etcdmembers'], ETCD_NODES),

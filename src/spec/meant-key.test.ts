@@ -21,6 +21,7 @@ describe('a wrong key is answered with the right one', () => {
     ['a port under a pool', inSpec('pools: { edge: { port: 2222 } }'), 'did you mean ssh.port? -> write it as spec.pools.edge.ssh.port'],
     ['masters', inSpec('masters: []'), 'did you mean nodes? -> list these machines under spec.nodes, each as { name: NAME, address: ADDRESS, role: control-plane }'],
     ['workers', inSpec('workers: []'), 'role: worker }'],
+    ['machines in another place', inNode('machines: { swap: disable }'), 'did you mean spec.machines? -> write swap, selinux and firewall under spec.machines'],
     ['hosts', inSpec('hosts: []'), 'did you mean nodes? -> list all machines under spec.nodes'],
     [
       'a port of the endpoint',

@@ -31,3 +31,7 @@ describe('what was copied along with a cluster file', () => {
 
   it('is not made responsible for other errors', () => expect(problemsOf('metadata: { name: demo\n')).toEqual([expect.stringContaining('yaml-syntax')]));
 });
+
+it('reports a tab without the errors that follow from it', () => {
+  expect(problemsOf(clusterText().replace('  name: demo', '  name: demo\n\tlabels: {}\n  other: 1'))).toEqual([expect.stringContaining('5:1 yaml-tab')]);
+});

@@ -32,9 +32,10 @@ export function textProblem(code: ProblemCode, place: TextPlace, offset: number,
   return toProblem({ code, path: [], message }, place.file, positionOf(place.lines, offset));
 }
 
-/** Errors of the YAML parser. */
+/** Errors of the YAML parser. After a tab, it misreads correct lines, so only the tabs are reported. */
 export function syntaxProblems(document: YamlDocument, place: TextPlace): readonly Problem[] {
-  return document.errors.map((found) => {
+  const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT');
+  return (tabs.length > 0 ? tabs : document.errors).map((found) => {
     const { code, message } = CODES[found.code] ?? { code: 'yaml-syntax', message: inLowerCase(found.message.replace(REPEATED_SOURCE, '')) };
     return textProblem(code, place, found.pos[0], message);
   });
