@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -34,6 +37,17 @@ describe('what this machine lacks is told, and is no defect', () => {
       expect({ command, exitCode }).toEqual({ command, exitCode: 2 });
       expect(stderr).toContain('program ssh is not installed [program-missing]\nnext: install the OpenSSH client');
     }
+  });
+
+  it.each(['https', 'http'])('the login of a proxy for %s', async (scheme) => {
+    const server = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket.end('HTTP/1.1 407 Login\r\nContent-Length: 0\r\n\r\n')));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const proxy = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const proxies = { HTTPS_PROXY: proxy, https_proxy: proxy, HTTP_PROXY: proxy, http_proxy: proxy, NO_PROXY: undefined, no_proxy: undefined };
+    const env = { ...proxies, KUBEWRIGHT_CACHE: join(directory, 'cache'), KUBEWRIGHT_UPSTREAM_MIRROR: `${scheme}://mirror.invalid` };
+    const args = ['artifacts', 'ensure', 'kubeadm', '--source', 'upstream'];
+    const { stderr } = await runProgram(join(root, 'bin/kubewright'), args, { env, expect: 'any' }).finally(() => server.close());
+    expect(stderr).toContain('next: the proxy needs a login');
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import type { Agent, IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { AppError } from '../../../errors/app-error.ts';
 import { proxyFor } from './proxy-for.ts';
 
@@ -45,17 +45,11 @@ async function send(url: URL, { headers, signal, env, onServer, onConnected }: G
   const proxy = proxyFor(url, env);
   onServer(proxy === undefined ? url.host : `${url.host} through the proxy ${proxy.host}`);
   const client = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
-  const agent = proxy && (await agentFor(url, proxy, signal));
+  const agent = proxy && (await import('./proxy-agent.ts')).agentFor(url, proxy, { ...CONNECTING, signal });
   return new Promise((resolve, reject) => {
     client
       .get(url, { ...CONNECTING, headers: { 'user-agent': 'kubewright', ...headers }, signal, agent }, resolve)
       .on('socket', (socket) => (socket.connecting ? socket.once('connect', onConnected) : onConnected()))
       .on('error', reject);
   });
-}
-
-async function agentFor({ protocol }: URL, proxy: URL, signal: AbortSignal): Promise<Agent> {
-  const options = { ...CONNECTING, signal };
-  if (protocol === 'https:') return new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, options);
-  return new (await import('http-proxy-agent')).HttpProxyAgent(proxy, options);
 }
