@@ -1,3 +1,5 @@
+import { command } from './quote.ts';
+
 /** Succeeds if ufw filters packets. Its unit is "active (exited)" also while ufw is off, which is the default of Ubuntu. On Debian, it is inactive until the first boot after `ufw enable`. */
 export const IS_UFW_ACTIVE = `{ grep -qsiE '^ENABLED=["'"'"']?yes' /etc/ufw/ufw.conf && { systemctl is-active -q ufw.service || iptables -S ufw-user-input > /dev/null 2>&1; }; }`;
 
@@ -15,6 +17,23 @@ export const PRINT_UFW_RULES = `{ cat ${UFW_RULES}; [ ! -e ${UFW_IPV6_RULES} ] |
 export const POLICIES = { input: 'kubewright-input', forward: 'kubewright-pods' } as const;
 
 export const HAS_POLICIES = `{ ${IS_FIREWALLD_ACTIVE} && firewall-cmd --get-policies | grep -qw ${POLICIES.input}; }`;
+
+/** Prints the ranges that belong to a zone, one a line. */
+export const ZONED_RANGES = `firewall-cmd --get-active-zones | awk '$1 == "sources:" { for (i = 2; i <= NF; i++) print $i }'`;
+
+/**
+ * firewalld 2 applies no policy between two interfaces without a zone, such as those of pods (`_ingress_egress_zone` in fw_policy.py). So their range gets the default zone, in which
+ * these interfaces are anyway. A zone that the user chose stays.
+ */
+export const giveZone = (range: string): readonly string[] =>
+  [['--permanent'], []].map(
+    (when) => `${command('firewall-cmd', ...when, `--get-zone-of-source=${range}`)} > /dev/null 2>&1 || ${command('firewall-cmd', ...when, `--add-source=${range}`)}`,
+  );
+
+/** Takes the ranges of pods out of the default zone. The running policy still names them. */
+export const TAKE_ZONE = `for range in $(firewall-cmd --policy ${POLICIES.forward} --list-rich-rules 2> /dev/null | sed -n 's/.* source address="\\([0-9a-f.:/]*\\)" accept$/\\1/p'); do
+  for when in --permanent ''; do ! firewall-cmd -q $when --query-source="$range" || firewall-cmd $when --remove-source="$range"; done
+done`;
 
 /** Prints what each zone admits, one entry a line. Interfaces and rules that reject are left out, because Docker, libvirt and fail2ban set them again by themselves. */
 const admitted = (flag: string): string =>

@@ -1,4 +1,4 @@
-import { HAS_POLICIES, IS_FIREWALLD_ACTIVE, RELOAD_FIREWALLD, UFW_MARK, UFW_RULES, UFW_RULES_AWAY } from './firewall-shell.ts';
+import { HAS_POLICIES, IS_FIREWALLD_ACTIVE, RELOAD_FIREWALLD, TAKE_ZONE, UFW_MARK, UFW_RULES, UFW_RULES_AWAY } from './firewall-shell.ts';
 import { command, quote } from './quote.ts';
 import { CONFIG_DIR } from './remote-paths.ts';
 
@@ -57,8 +57,8 @@ export const MACHINE_STATES = {
   firewalld: {
     path: 'policies of firewalld',
     now: `! ${HAS_POLICIES} || printf present`,
-    back: () => `! ${IS_FIREWALLD_ACTIVE} || ${RELOAD_FIREWALLD}`,
-    shown: () => 'firewall-cmd --reload',
+    back: () => `! ${IS_FIREWALLD_ACTIVE} || {\n${TAKE_ZONE}\n${RELOAD_FIREWALLD}\n}`,
+    shown: () => 'firewall-cmd --permanent --remove-source=RANGE   # for the ranges of pods\nfirewall-cmd --reload',
   },
   semodule: {
     path: 'module of SELinux',

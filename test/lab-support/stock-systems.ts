@@ -49,6 +49,9 @@ const OF_PACKAGES = new RegExp(
 /** NetworkManager writes its state and starts systemd-hostnamed by itself. The kubelet's unit once started the service that waits for the network. */
 const OF_NETWORK_MANAGER = /\/var\/lib\/NetworkManager\/|unit (systemd-hostnamed|NetworkManager-(wait-online|dispatcher))\.service/;
 
+/** firewalld writes these files with each permanent change. `RULES` compares what the zones contain. */
+const OF_ZONES = /\/etc\/firewalld\/zones\/public\.xml/;
+
 async function raise({ name, subnet, controlPlanes, workers }: StockLab): Promise<readonly Machine[]> {
   for (const [index, { system }] of [...controlPlanes, ...workers].entries()) {
     const counts = ['--control-planes', String(Math.min(index + 1, controlPlanes.length)), '--workers', String(Math.max(0, index + 1 - controlPlanes.length))];
@@ -72,7 +75,9 @@ async function changesSince(machine: Machine, before: Awaited<ReturnType<typeof 
     const path = /^new: (?:place|bytes) (.*?): /.exec(change)?.[1];
     return OF_PACKAGES.test(change) || files.some((file) => file === path || file.startsWith(`${path}/`));
   };
-  const changes = listingChanges(before.contents, now.contents).filter((change) => !LEFT_BY_RESET.test(change) && !OF_NETWORK_MANAGER.test(change) && !isOfPackage(change));
+  const changes = listingChanges(before.contents, now.contents).filter(
+    (change) => !LEFT_BY_RESET.test(change) && !OF_NETWORK_MANAGER.test(change) && !OF_ZONES.test(change) && !isOfPackage(change),
+  );
   return [...changes, ...(now.rules === before.rules ? [] : [`rules: ${now.rules}`])].map((change) => `${machine.name}: ${change}`);
 }
 

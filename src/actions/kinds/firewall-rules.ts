@@ -1,7 +1,7 @@
 import { firewallKey } from '../../facts/machine/machine-keys.ts';
 import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
 import { familyOfRule, partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_MARK, UFW_RULES } from '../../shell/firewall-shell.ts';
+import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_MARK, UFW_RULES, giveZone } from '../../shell/firewall-shell.ts';
 import { recordState } from '../../shell/machine-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
@@ -53,8 +53,10 @@ function firewalldCommands(verb: 'add' | 'remove', rules: readonly FirewallRule[
   });
 }
 
+const podRanges = (rules: readonly FirewallRule[]): readonly string[] => partsOf(rules).flatMap((rule) => (rule.chain === 'forward' && rule.side === 'from' ? [rule.range] : []));
+
 function commandsOf({ firewall, add, remove }: FirewallRulesAction): readonly string[] {
-  if (firewall === 'firewalld') return [...firewalldCommands('add', add), ...firewalldCommands('remove', remove)];
+  if (firewall === 'firewalld') return [...firewalldCommands('add', add), ...podRanges(add).flatMap(giveZone), ...firewalldCommands('remove', remove)];
   return [...partsOf(add).map((rule) => ufwCommand('prepend', rule)), ...partsOf(remove).map((rule) => ufwCommand('delete', rule))];
 }
 

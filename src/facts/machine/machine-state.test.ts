@@ -46,6 +46,18 @@ it("reads kubewright's rules, and those of the user that admit the same packets"
   });
 });
 
+it.each([
+  ['  sources: 192.0.2.0/24 10.244.0.0/16', ['forward from 10.244.0.0/16']],
+  ['  interfaces: eth0', []],
+])('counts the rule for packets of pods in firewalld only if their range has a zone: %s', (ofZone, own) => {
+  root.standIn('systemctl');
+  const rule = 'rule family="ipv4" source address="10.244.0.0/16" accept';
+  root.standIn('firewall-cmd', `case $1 in --get-active-zones) printf 'public (default)\\n${ofZone}\\n' ;; *) printf 'kubewright-pods (active)\\n\\t${rule}\\n' ;; esac`);
+  const script = MACHINE_STATE.replaceAll('/etc/ufw/', `${root.path}/`);
+  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin` } });
+  expect(parseMachineState(stdout).firewalls.firewalld?.own).toEqual(own);
+});
+
 it('reads rules for VRRP, also those of a ufw that does not know the protocol', () => {
   const ofUfw = [
     ['vrrp', '10.0.0.11'],

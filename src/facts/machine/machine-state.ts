@@ -1,6 +1,6 @@
 import type { Firewall, FirewallRule } from '../../model/firewall-rules.ts';
 import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, PRINT_UFW_RULES, UFW_MARK } from '../../shell/firewall-shell.ts';
+import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, PRINT_UFW_RULES, UFW_MARK, ZONED_RANGES } from '../../shell/firewall-shell.ts';
 import { HAS_SELINUX_MODULE, PROGRAMS_DIR, SELINUX_MODE } from '../../shell/machine-shell.ts';
 import { linesOf } from '../observe/sections.ts';
 
@@ -25,7 +25,7 @@ const OWN_RICH_RULES = `awk '/^[^ \\t]/ { own = $1 ~ /^(${Object.values(POLICIES
 
 /** Shell that prints what `parseMachineState` reads. It changes nothing. */
 export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; ${PRINT_UFW_RULES} | sed -n 's/^### tuple ### /ufw|/p'; }
-${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; }
+${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; ${ZONED_RANGES} | sed 's/^/zoned|/'; }
 [ -e ${SELINUX_MODE} ] && {
   printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
   ${HAS_SELINUX_MODULE} && [ -z "$(restorecon -inRv ${PROGRAMS_DIR})" ] && echo 'labelled|yes'
@@ -42,10 +42,12 @@ export function parseMachineState(text: string): MachineState {
       ufwRule,
     ),
   };
+  // Without a zone for their range, the rule does not reach the packets of pods.
+  const isInEffect = (rule: FirewallRule): boolean => !rule.startsWith('forward from ') || of('zoned').some((range) => rule === `forward from ${range}`);
   const [mode] = of('selinux');
   return {
     firewalls: {
-      ...(of('active').includes('firewalld') && { firewalld: { own: rulesIn(of('firewalld'), richRule), others: [] } }),
+      ...(of('active').includes('firewalld') && { firewalld: { own: rulesIn(of('firewalld'), richRule).filter(isInEffect), others: [] } }),
       ...(of('active').includes('ufw') && { ufw }),
     },
     selinux: mode === undefined ? 'disabled' : mode === '1' ? 'enforcing' : 'permissive',
