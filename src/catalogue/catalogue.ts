@@ -9,6 +9,9 @@ import type { KubeadmTags, Minor, Release } from './release.ts';
 /** All supported minor versions, newest last. */
 export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137];
 
+/** Those with which kubewright creates clusters. */
+export const minorsForNewClusters: readonly Minor[] = minors.filter(({ isOnlyForAdoption }) => isOnlyForAdoption !== true);
+
 /**
  * Releases that kubewright knows without asking their kubeadm: those that its tests use. `test/artifacts` compares the tags with what kubeadm prints. Newest last, and at least one
  * of each minor version for new clusters.

@@ -43,6 +43,7 @@ describe('newClusterFile', () => {
     [{ controlPlanes: ['=10.0.0.11'] }, 'name ""'],
     [{ workers: ['10.0.0.21'] }, 'none of the 1 nodes is a control plane'],
     [{ controlPlanes: ['10.0.0.11'], podCIDR: '10.0.0.0/16' }, '10.0.0.11'],
+    [{ kubernetesVersion: '1.33.4' }, 'Kubernetes 1.33.4 is not supported'],
     [{ kubernetesVersion: '1.20.0' }, 'Kubernetes 1.20.0 is not supported'],
   ])('refuses %j, saying why and what to write', (change, message) => {
     const make = (): unknown => newClusterFile({ ...nobody, ...change });

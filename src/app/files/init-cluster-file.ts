@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import { minors } from '../../catalogue/catalogue.ts';
+import { minorsForNewClusters } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Role } from '../../model/cluster.ts';
 import type { ClusterFileChoices } from '../../spec/cluster-file-template.ts';
@@ -49,7 +49,7 @@ export function newClusterFile(request: InitRequest): NewClusterFile {
     identityFile: request.identityFile,
     nodes: [...nodesOf(controlPlanes, 'control-plane'), ...nodesOf(workers, 'worker')],
   });
-  const checked = loadCluster(text, 'the new file', { minors, home: homedir() });
+  const checked = loadCluster(text, 'the new file', { minors: minorsForNewClusters, home: homedir() });
   if (!checked.ok) {
     const details = checked.problems.filter(isError).flatMap(({ message, why, fix }) => [message, `  why: ${why}`, `  fix: ${fix}`]);
     throw new AppError('usage', 'these flags do not make a valid cluster file', { hint: 'see kubewright init --help', details });

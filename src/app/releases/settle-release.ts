@@ -9,7 +9,7 @@ import { publishedReleases } from '../../artifacts/published-releases.ts';
 import { isFailure } from '../../artifacts/upstream/ask-publisher.ts';
 import { sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
-import { findRelease, minorOf, minors, patchRelease, presumedRelease } from '../../catalogue/catalogue.ts';
+import { findRelease, minorOf, minorsForNewClusters, patchRelease, presumedRelease } from '../../catalogue/catalogue.ts';
 import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -117,7 +117,7 @@ function missingRelease(version: string, { minor, maker, offered, cause }: Missi
 /** Throws `usage` if the version is no patch release of a supported minor version. */
 function requireSupported(version: string): void {
   if (minorOf(version) !== undefined) return;
-  const known = minors.map(({ minor }) => minor);
+  const known = minorsForNewClusters.map(({ minor }) => minor);
   throw new AppError('usage', `this version of kubewright does not support Kubernetes ${version}`, {
     hint: `use a release of ${known.join(', ')}. To see them, run kubewright versions`,
   });
