@@ -49,7 +49,8 @@ async function goOn(world: SimWorld, { isApplied }: { readonly isApplied: boolea
 }
 
 const swept = await sweepCommand({ loaded, command: rotateCaOn, copyOf, goOn });
-const middle = Math.floor(swept.end.records.length / 2);
+/** The end of a step. A script would outlive a kill, and restart its node while a test cuts another one. */
+const middle = 1 + swept.end.records.findIndex(({ type }, index, all) => type === 'step.finished' && index >= all.length / 2);
 
 it('replaces the CAs of a running cluster in three rounds', async () => {
   const { outcome, planned } = swept.end;

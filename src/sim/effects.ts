@@ -171,7 +171,10 @@ async function rewrite({ path, content, was }: Rewriting, work: Work, start: () 
     await pause();
     start();
   }
-  if (obstacle !== undefined) throw new ScriptFailed(obstacle);
+  if (obstacle === undefined) return;
+  // The program comes back with its old file.
+  await pause();
+  throw new ScriptFailed(obstacle);
 }
 
 /** Performs the action in the world, after writing to the ledger. Throws `ScriptFailed` if its script would fail. */
