@@ -21,6 +21,7 @@ import type { PublishedFile } from '../../src/artifacts/upstream/published-file.
 import { publishedFiles } from '../../src/artifacts/upstream/published-file.ts';
 import { mirrorSites } from '../../src/artifacts/upstream/sites.ts';
 import type { Release } from '../../src/catalogue/release.ts';
+import { withProgram } from './with-program.ts';
 
 export interface UpstreamMirror extends Publisher {
   /** A file with the digests of all published files, for $KUBEWRIGHT_UPSTREAM_DIGESTS. The files were built here, so the catalogue does not know their digests. */
@@ -35,13 +36,16 @@ interface Shelf {
   readonly scratch: string;
 }
 
+/** Names a kube-router of the version that source `upstream` downloads. */
+const KUBE_ROUTER = process.env['KUBEWRIGHT_TEST_KUBE_ROUTER'];
+
 const NEVER = new AbortController().signal;
 /** The first requests for every second file get these faults in turn. Each costs a pause, and the tests should not wait for all files. */
 const FAULTS: readonly (readonly Fault[])[] = [['cut'], [], [503], [], ['reset'], [], ['cut', 429], [], [], [], [], []];
 
 /**
  * A server with the layout of upstream's. Its programs and images were built here from Go modules, and they run. Its policy controller has upstream's name, but
- * the version of source `go`. With `isShaky`, requests fail and tokens expire.
+ * the version of source `go`, unless a variable names another program. With `isShaky`, requests fail and tokens expire.
  */
 export async function startMirror(release: Release, address: string, scratch: string, isShaky = false): Promise<UpstreamMirror> {
   const shelf: Shelf = { files: new Map(), digests: [], scratch };
@@ -96,12 +100,16 @@ async function archive(parts: readonly { readonly from: string; readonly member:
 
 /** Publishes images as upstream does: under its names, with compressed layers, and with a list of platforms under the tag. */
 async function publishImages(release: Release, artifacts: ReadonlyMap<ArtifactName, Artifact>, shelf: Shelf): Promise<void> {
-  const compression = async () => ({ form: 'gzip', compress: (layer: Buffer) => promisify(gzip)(layer, { level: 1 }) }) as const;
+  const compress = (layer: Buffer): Promise<Buffer> => promisify(gzip)(layer, { level: 1 });
+  const compression = async () => ({ form: 'gzip', compress }) as const;
   const publishArchive = async (name: ImageArchiveName): Promise<void> => {
     const { path, images = [] } = artifactOf(artifacts, name);
     const names = imageNamesIn(name, releaseFrom('upstream', release));
     const compressed = (await compressLayers(await fileContent(path), images, compression)) ?? [];
-    for (const [index, image] of compressed.entries()) await publishImage({ ...image, name: names[index] ?? '' }, shelf);
+    for (const [index, built] of compressed.entries()) {
+      const image = name === 'images-policy' && KUBE_ROUTER !== undefined ? await withProgram(built, 'usr/local/bin/kube-router', KUBE_ROUTER, compress) : built;
+      await publishImage({ ...image, name: names[index] ?? '' }, shelf);
+    }
   };
   await Promise.all(archiveNames.map(publishArchive));
 }
