@@ -160,7 +160,6 @@ export class SimWorld {
     return this.cluster?.members.some((member) => servers.includes(member.clientURL) && !member.isLearner && this.isAlive(member)) === true;
   }
 
-  /** The members as any voter lists them. */
   memberFacts(): readonly EtcdMemberFact[] {
     return (this.cluster?.members ?? []).map((member, index) => this.#memberFact(member, index));
   }

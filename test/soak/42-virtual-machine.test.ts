@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { planSchema } from '../../src/contract/plan.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { labSsh, reboot } from '../lab-support/reboot.ts';
@@ -70,10 +69,8 @@ describe('a worker with its own kernel', () => {
     expect(await onWorker('stat -fc %T /sys/fs/cgroup; cat /proc/[0-9]*/attr/current 2> /dev/null | sort -u')).toMatch(/^cgroup2fs$[^]*^cri-containerd\.apparmor\.d \(enforce\)$/m);
   });
 
-  it('has nothing left to change', async () => {
-    const { steps } = planSchema.parse(JSON.parse(await succeeds('plan', '-o', 'json')));
-    // The look itself can make an emulated machine so busy that a pod fails its readiness probe. The plan then waits for that pod.
-    expect(steps.flatMap(({ actions }) => actions).filter(({ kind }) => kind !== 'rolled-out')).toEqual([]);
+  it('has nothing left to do', async () => {
+    expect(JSON.parse(await succeeds('plan', '-o', 'json'))).toMatchObject({ steps: [] });
   });
 
   it('gets its swap back from reset', async () => {

@@ -16,7 +16,7 @@ export interface Domains {
 export interface PodGroup {
   readonly domains: Domains;
   readonly byNode: ReadonlyMap<string, readonly Pod[]>;
-  /** The number of pods in each domain that has any. */
+  /** The number of pods by domain. Domains without pods are left out. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
