@@ -56,6 +56,13 @@ describe('settings of kubelets', () => {
     expect((await stepsOf(world, withW1({}))).map(({ id }) => id)).toContain('w-1/drain-for-kubelet');
   });
 
+  it('uncordon their node before the wait for the add-ons, whose pods may need it', async () => {
+    const world = running();
+    await applyOn(world, changed({ metricsServer: false }));
+    const steps = await stepsOf(world, withW1(STATIC));
+    expect(steps.find(({ id }) => id === 'cluster/ready')?.needs).toContainEqual({ step: 'w-1/return-after-kubelet', when: 'succeeded' });
+  });
+
   it('get that drain before the upgrade of their node, which would start the new kubelet with the old state file', async () => {
     const world = running();
     world.until = 'w-3';

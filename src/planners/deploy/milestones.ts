@@ -55,6 +55,8 @@ export interface Milestones {
   /** After these, control planes that stay can hold the virtual address. */
   readonly addressHeld: readonly StepHandle[];
   readonly labels: StepsByNode;
+  /** After these, nodes that settings or an earlier run have drained take pods again. A wait for pods must come later, because it occupies the control plane that uncordons. */
+  readonly undrained: readonly StepHandle[];
   /** Waits for the serving certificates of kubelets. */
   readonly certificates: StepsByNode;
 }

@@ -1,7 +1,7 @@
 import type { Leftovers } from '../../actions/kinds/node-settings.ts';
 import { droppedSettingsKey } from '../../actions/kinds/node-settings.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
+import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Pool, Draft } from '../board/step-types.ts';
@@ -12,8 +12,8 @@ export function returnDraft(node: string, title: string, pool: Pool): Draft {
 }
 
 /** Drafts the return of a node that an earlier run drained, and that stays in the cluster. */
-export function planReturn({ board }: Planning, { node }: NodeContext, api: readonly DraftNeed[]): void {
-  board.add({ ...returnDraft(node.name, 'accept pods again', CONTROL_PLANES), needs: api });
+export function planReturn({ board }: Planning, { node }: NodeContext, api: readonly DraftNeed[]): StepHandle {
+  return board.add({ ...returnDraft(node.name, 'accept pods again', CONTROL_PLANES), needs: api });
 }
 
 const NOTHING_LEFT: Leftovers = { dropLabels: [], dropTaints: [], isRecorded: false, dropsAnnotations: false };

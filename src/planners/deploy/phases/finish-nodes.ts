@@ -1,6 +1,6 @@
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
-import { after, byNode, isPlanned } from '../../board/step-handle.ts';
+import { after, byNode, isPlanned, unrefused } from '../../board/step-handle.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../removal/moving-control-planes.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
@@ -29,17 +29,17 @@ export function planLabels(planning: Planning, context: NodeContext, { api, repa
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
   { planning, concerned }: Deployment,
-  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'addons' | 'addresses' | 'certificates'>,
-): Reached<'labels' | 'certificates'> {
+  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'addons' | 'addresses' | 'settings' | 'certificates'>,
+): Reached<'labels' | 'undrained' | 'certificates'> {
   const { api, addons, addresses, joins, proofs } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
   const labels = byNode(concerned, (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached));
-  for (const context of concerned) planReturn(planning, context, api);
+  const undrained = unrefused([...reached.settings.restarts, ...concerned.map((context) => planReturn(planning, context, api))]);
   for (const context of concerned) planTidy(planning, context);
   const certificates = byNode(concerned, (context) => {
     const { name } = context.node;
     // The wait occupies a control plane, so its work for the add-ons comes first.
     return reached.certificates.get(name) ?? planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all));
   });
-  return { labels, certificates };
+  return { labels, undrained, certificates };
 }

@@ -18,9 +18,9 @@ export function installNetworkEntries(
 /** Installs charts and manifests when the cluster works, and removes those that have left the file. An unreachable worker does not hold them up. */
 export function installEntries(
   { planning, concerned }: Deployment,
-  reached: Reached<'api' | 'prepared' | 'joins' | 'proofs' | 'upgraded' | 'addons' | 'entries' | 'ready'>,
+  reached: Reached<'api' | 'prepared' | 'joins' | 'proofs' | 'upgraded' | 'undrained' | 'addons' | 'entries' | 'ready'>,
 ): Reached<'entries'> {
-  const { api, prepared, upgraded, addons, ready } = reached;
-  const needs = [...api, ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...addons.all)];
+  const { api, prepared, upgraded, undrained, addons, ready } = reached;
+  const needs = [...api, ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...undrained, ...addons.all)];
   return { entries: planEntries(planning, reached.entries, { isEarly: false, needs, nodes: concerned, prepared: (node) => prepared.get(node)?.machine }) };
 }

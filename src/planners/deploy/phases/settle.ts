@@ -15,7 +15,9 @@ const READY_SECONDS = 180;
 const PULLED_READY_SECONDS = 600;
 const ROLLOUT_SECONDS = 180;
 
-type Before = Reached<'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'entries' | 'upgraded' | 'secrets' | 'joins' | 'certificates' | 'removed'>;
+type Before = Reached<
+  'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'entries' | 'upgraded' | 'undrained' | 'secrets' | 'joins' | 'certificates' | 'removed'
+>;
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
 export function settle(deployment: Deployment, reached: Before): Reached<'ready'> {
@@ -23,6 +25,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   const { repairs, joins, proofs, creation } = reached;
   const changes = [
     ...reached.upgraded,
+    ...reached.undrained,
     ...concerned.flatMap(({ node: { name } }) => [...(repairs.get(name) ?? []), joins.get(name), proofs.get(name)]),
     // DaemonSets wait for the pods of a node until its object is deleted.
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
