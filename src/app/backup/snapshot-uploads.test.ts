@@ -60,13 +60,15 @@ function upload(url = `${store.env['AWS_ENDPOINT_URL']}/backups/prod`, mode = ['
 
 async function contentOf(object: string): Promise<readonly string[]> {
   const files: string[] = [];
+  let listed: readonly string[] = [];
   for await (const { path, read } of readTar(createReadStream(`${store.directory}/prod/${object}._S3rver_object`))) {
     const chunks: Uint8Array[] = [];
     for await (const chunk of read()) chunks.push(chunk);
     files.push(path);
     // Throws if it is none of a backup.
-    if (path === 'manifest.json') backupManifestSchema.parse(JSON.parse(Buffer.concat(chunks).toString()));
+    if (path === 'manifest.json') listed = backupManifestSchema.parse(JSON.parse(Buffer.concat(chunks).toString())).files.map((file) => file.path);
   }
+  expect(files.slice(1)).toEqual(listed);
   return files;
 }
 
@@ -84,6 +86,15 @@ describe('a control plane', () => {
     expect(await upload()).toEqual({ exitCode: 0, said: '' });
     expect([store.requests.length, left()]).toEqual([asked, ['uploaded.json']]);
     expect(root.calls().filter((line) => /S3RVER|secret-of|Signature|Credential/.test(line))).toEqual([]);
+  });
+
+  it('uploads the files of spec.controlPlane.files too', async () => {
+    const names = ['api-server/audit-webhook-0123456789abcdef.secret', 'api-server/authentication-0123456789abcdef.yaml', 'scheduler/scheduler-0123456789abcdef.yaml'];
+    for (const folder of ['api-server', 'scheduler']) mkdirSync(root.at(folder));
+    for (const name of [...names, 'api-server/a "copy".yaml']) writeFileSync(root.at(name), name);
+    expect(await upload()).toEqual({ exitCode: 0, said: '' });
+    expect((await contentOf(OBJECT)).filter((path) => path.startsWith('control-plane/'))).toEqual(names.map((name) => `control-plane/${name}`));
+    expect(left()).toEqual(['uploaded.json']);
   });
 
   it('ends well when its service is stopped, and leaves no copy', async () => {

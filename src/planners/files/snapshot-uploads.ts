@@ -1,5 +1,6 @@
 import { PKI_DIR, SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext, SnapshotUpload } from '../../model/cluster.ts';
+import { FILE_FOLDERS } from '../../model/control-plane-files.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import { command } from '../../shell/quote.ts';
@@ -32,9 +33,15 @@ const API_VERSION = 'kubewright.dev/v1alpha1';
 
 const ENCRYPTION_FILE = `encryption${ENCRYPTION_CONFIG}`;
 
+/** The files of `spec.controlPlane.files`. They find each other in an unpacked folder, because a reference with an absolute path leads to the file next to it. */
+const USER_FOLDERS = [
+  { archived: 'control-plane/api-server', source: FILE_FOLDERS.apiServer },
+  { archived: 'control-plane/scheduler', source: FILE_FOLDERS.scheduler },
+];
+
 /**
- * A service of its own, so that no upload delays a snapshot. The backup has the format of `kubewright backup` (`app/backup/back-up-cluster.ts`). Only the cluster file is missing, which nodes
- * do not have. Each object has the name of its node, so nodes need no agreement about who uploads. Nothing deletes objects: the login needs no right for that, and a wrong clock does no harm.
+ * A service of its own, so that no upload delays a snapshot. The backup has the format of `kubewright backup` (`app/backup/back-up-cluster.ts`). It lacks what only the workstation
+ * has, such as the cluster file. Each object has the name of its node, so nodes need no agreement about who uploads. Nothing deletes objects: the login needs no right for that, and a wrong clock does no harm.
  */
 const SCRIPT = `#!/bin/sh
 # Written by kubewright. Encrypts the newest snapshot of etcd on this control plane, and uploads it: upload-snapshots URL REGION CLUSTER NODE -r RECIPIENT...
@@ -61,7 +68,11 @@ entry() { printf '{"path":"%s","sizeBytes":%s,"sha256":"%s"%s}' "$1" "$(stat -c 
 manifest() {
   printf '{"apiVersion":"${API_VERSION}","kind":"BackupManifest","cluster":"%s","time":"%s","authority":"%s",%s,"files":[' "$cluster" "$(time_of etcd/snapshot.db)" "$(kw_digest < pki/ca.crt)" "$1"
   for file in $files; do
-    case $file in pki/*) source=${PKI_DIR}/\${file#pki/} ;; *) source=\${file#encryption} ;; esac
+    case $file in
+      pki/*) source=${PKI_DIR}/\${file#pki/} ;;
+${USER_FOLDERS.map(({ archived, source }) => `      ${archived}/*) source=${source}/\${file##*/} ;;`).join('\n')}
+      *) source=\${file#encryption} ;;
+    esac
     entry "$file" ",\\"source\\":\\"$source\\""; printf ,
   done
   entry etcd/snapshot.db ''; printf ']}\\n'
@@ -69,6 +80,14 @@ manifest() {
 
 object_of() { printf '%s-%s-%s.tar.age' "$cluster" "\${1#etcd-}" "$node"; }
 time_of() { date -u -d "@$(stat -c %Y "$1")" +%Y-%m-%dT%H:%M:%SZ; }
+
+# add_files FOLDER SOURCE: copies the files that kubewright has named by their digests.
+add_files() {
+  for name in $(ls "$2" 2> /dev/null | grep -xE '[a-z0-9-]+-[0-9a-f]{16}\\.[a-z]+'); do
+    mkdir -p "$1" && cp "$2/$name" "$1/$name" || return 1
+    files="$files $1/$name"
+  done
+}
 
 # seal SNAPSHOT OBJECT: encrypts a snapshot and the keys of its time. The snapshot is linked, not copied.
 seal() {
@@ -83,6 +102,7 @@ seal() {
     files="$files ${ENCRYPTION_FILE}"
     mkdir -p ${ENCRYPTION_FILE.slice(0, ENCRYPTION_FILE.lastIndexOf('/'))} && cp "$dir/$1.encryption.json" ${ENCRYPTION_FILE} || return 1
   fi
+  ${USER_FOLDERS.map(({ archived, source }) => `add_files ${archived} ${source}`).join(' && ')} || return 1
   manifest "$seen" > manifest.json
   { tar --format=ustar -cf - manifest.json $files etcd/snapshot.db || : > "$work/broken"; } | ${AGE} $recipients > "$work/sealed" || return 1
   # The schedule may delete the snapshot during a long upload.

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import type { FakeRoot } from '../../actions/testing/run-compiled.ts';
+import { FILE_FOLDERS } from '../../model/control-plane-files.ts';
 import { AGE, ENCRYPTION_CONFIG, STATE_DIR, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
 
 export interface ScriptEnd {
@@ -16,6 +17,8 @@ export async function runOnRoot(root: FakeRoot, script: string, words: readonly 
     .replaceAll(`cp ${ENCRYPTION_CONFIG}`, `cp ${root.at('encryption.json')}`)
     .replaceAll(`-f ${ENCRYPTION_CONFIG}`, `-f ${root.at('encryption.json')}`)
     .replaceAll('/etc/kubernetes/pki', root.at('pki'))
+    .replaceAll(FILE_FOLDERS.apiServer, root.at('api-server'))
+    .replaceAll(FILE_FOLDERS.scheduler, root.at('scheduler'))
     .replaceAll(AGE, 'age');
   const child = spawn('/bin/sh', ['-s', ...words], { env: { PATH: `${root.at('bin')}:${process.env['PATH']}` }, stdio: ['pipe', 'pipe', 'inherit'] });
   child.stdin.end(moved);
