@@ -33,7 +33,7 @@ import { sharedSettings } from './shared-settings.ts';
 import { parseTaint } from './value-forms.ts';
 import type { LocatedDocument } from './yaml-document.ts';
 import { resolveMachines } from './resolve-machines.ts';
-import { withExposedMetrics } from './exposed-metrics.ts';
+import { withDerivedSettings } from './derived-settings.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
 import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
@@ -56,7 +56,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const nodes = spec.nodes
     .map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }))
     .sort((a, b) => compareStrings(a.name, b.name));
-  const wide = resolveWide(withExposedMetrics(file), located);
+  const wide = resolveWide(withDerivedSettings(file), located);
   const addonEntries = resolveAddons(spec, wide, absolute);
   return {
     wide,

@@ -24,6 +24,8 @@ spec:
   nodes:
     - { name: cp-1, address: 10.0.0.11, role: control-plane }
     - { name: w-1, address: 10.0.0.21, pool: big, taints: ['c:NoExecute'], kubelet: { config: { maxPods: 50 } } }
+  kubeProxy: { mode: ipvs }
+  addons: { loadBalancer: { addresses: [10.0.0.240/28] } }
 `,
 );
 
@@ -43,6 +45,7 @@ it.each([
   ['apiServer.extraArgs.advertise-address', 'cp-1', ['10.0.0.11 default kubeadm']],
   ['scheduler.extraArgs.bind-address', 'cp-1', ['0.0.0.0 derived spec.monitoring.exposeMetrics over 127.0.0.1']],
   ['scheduler.extraArgs.bind-address', 'w-1', []],
+  ['kubeProxy.config.ipvs.strictARP', undefined, ['true derived spec.addons.loadBalancer']],
 ])('finds the value of %s for %s', async (key, node, expected) => {
   const { values } = keySchema.parse(await explain(key, node));
   const lines = values.map(({ value, from, where, overrides }) => [`${String(value)} ${from} ${where}`, ...overrides.map((other) => String(other.value))].join(' over '));

@@ -1,6 +1,6 @@
 import type { DocumentPath } from '../document-path.ts';
 import { valueAt } from '../document-path.ts';
-import { withExposedMetrics } from '../exposed-metrics.ts';
+import { derivations } from '../derived-settings.ts';
 import type { ClusterFile } from '../schema.ts';
 import { clusterFileSchema } from '../schema.ts';
 import { ANY_ITEM, ANY_NAME, schemaAt } from '../schema-walk.ts';
@@ -62,9 +62,9 @@ export function layersOf(key: FoundKey, { file, located }: ReadFile, node: numbe
   const ofPool = pool !== undefined && own !== undefined && exists(['spec', 'pools', ANY_NAME, ...own]) ? [at('pool', ['spec', 'pools', pool, ...own])] : [];
   const ofNode = node === undefined || own === undefined ? [] : [at('node', ['spec', 'nodes', node, ...own]), ...ofPool];
   if (shared === undefined) return ofNode;
-  const derived: Layer = { tree: valueAt(withExposedMetrics(file), shared), sourceOf: () => ({ from: 'derived', where: 'spec.monitoring.exposeMetrics' }) };
+  const derived = Object.entries(derivations).map(([where, derive]): Layer => ({ tree: valueAt(derive(file), shared), sourceOf: () => ({ from: 'derived', where }) }));
   const written = at('cluster', shared);
-  return [...ofNode, written, without(derived, written)];
+  return [...ofNode, written, ...derived.map((layer) => without(layer, written))];
 }
 
 /** A layer without the keys that another one has. */
