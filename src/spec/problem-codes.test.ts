@@ -153,7 +153,11 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
 
   'virtual-address-invalid': [endpoint('virtualAddress: ¦10.0.0.100/24'), endpoint('virtualAddress: ¦k8s.example.com')],
-  'virtual-address-unusable': [endpoint('virtualAddress: ¦127.0.0.1'), endpoint('virtualAddress: ¦10.96.0.5')],
+  'virtual-address-unusable': [
+    endpoint('virtualAddress: ¦127.0.0.1'),
+    endpoint('virtualAddress: ¦10.96.0.5'),
+    ...['10.0.0.96/28', '10.0.0.90-10.0.0.100'].map((pool) => spec(`endpoint: { virtualAddress: ¦10.0.0.100 }\naddons: { loadBalancer: { addresses: [${pool}] } }`)),
+  ],
   'virtual-address-unserved': [
     clusterText({ spec: 'endpoint: { virtualAddress: 10.0.0.100 }', nodes: [controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.11 } }')] }),
   ],

@@ -1,4 +1,4 @@
-import { isWithinRange } from '../../model/ranges.ts';
+import { isWithinRange, parseRange } from '../../model/ranges.ts';
 import type { SpecFinding } from '../problem.ts';
 import { parseExternal } from '../resolve-endpoint.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
@@ -27,8 +27,16 @@ function ofNode(file: PartlyClusterFile, key: string, host: string | undefined):
 
 function unusable({ spec }: PartlyClusterFile, address: string): readonly SpecFinding[] {
   const range = (['podCIDR', 'serviceCIDR'] as const).find((key) => isWithinRange(address, spec?.network?.[key] ?? ''));
-  const why = range === undefined ? whyNotDialled(address) : `it is in spec.network.${range}`;
+  const pool = spec?.addons?.loadBalancer?.addresses?.find((addresses) => isInPool(address, addresses ?? ''));
+  const ofPool = pool && `MetalLB may give it to a service, because spec.addons.loadBalancer has ${pool}`;
+  const why = range === undefined ? (ofPool ?? whyNotDialled(address)) : `it is in spec.network.${range}`;
   return why === undefined ? [] : [{ code: 'virtual-address-unusable', path: VIRTUAL_ADDRESS, message: `${address} cannot be the virtual address: ${why}` }];
+}
+
+/** `pool` is a range with a prefix, or `FIRST-LAST`. */
+function isInPool(address: string, pool: string): boolean {
+  const [own, first, last] = [address, ...pool.split('-')].map((each) => parseRange(`${each}/32`)?.first);
+  return own === undefined || first === undefined || last === undefined ? isWithinRange(address, pool) : first <= own && own <= last;
 }
 
 function boundElsewhere(file: PartlyClusterFile, address: string): readonly SpecFinding[] {
