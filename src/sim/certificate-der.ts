@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import ipaddr from 'ipaddr.js';
 import type { CertificateFact } from '../facts/machine/machine-facts.ts';
 
 /** DER tags (X.690) used in a certificate. */
@@ -34,7 +35,7 @@ function time(iso: string): Buffer {
 
 /** The extension with alternative names. DNS names have tag 2 of the choice, and addresses have tag 7 (RFC 5280, GeneralName). */
 function alternativeNames({ names, addresses }: CertificateFact): Buffer {
-  const general = [...names.map((name) => der(0x82, Buffer.from(name))), ...addresses.map((address) => der(0x87, Buffer.from(address.split('.').map(Number))))];
+  const general = [...names.map((name) => der(0x82, Buffer.from(name))), ...addresses.map((address) => der(0x87, Buffer.from(ipaddr.parse(address).toByteArray())))];
   const extension = der(TAG.sequence, oid(OID.subjectAltName), der(TAG.octetString, der(TAG.sequence, ...general)));
   return der(0xa3, der(TAG.sequence, extension));
 }

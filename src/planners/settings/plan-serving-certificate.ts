@@ -2,6 +2,7 @@ import { SERVING_WORK_DIR } from '../../actions/kinds/serving-names.ts';
 import { certificateKey, fileKey } from '../../facts/keys.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
+import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { addressInRange } from '../../model/ranges.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Turns } from '../board/turns.ts';
@@ -26,7 +27,8 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
   if (joinStateOf(planning, context) !== 'joined') return;
   const file = board.read(hostId, fileKey(CERTIFICATE));
   const now = board.read(hostId, certificateKey(CERTIFICATE));
-  const missing = wide.certSANs.filter((name) => now?.includes(name) === false);
+  // A certificate has the bytes of an IPv6 address, whatever its spelling in the file.
+  const missing = wide.certSANs.map(canonicalIPv6).filter((name) => now?.includes(name) === false);
   const removed = removedNames(planning, context).filter((name) => now?.includes(name) === true);
   if (file?.type !== 'file' || now === undefined || missing.length + removed.length === 0) return;
   const names = [...now, ...missing].filter((name) => !removed.includes(name));
@@ -57,8 +59,8 @@ function titleOf(missing: readonly string[], removed: readonly string[]): string
  */
 function removedNames({ board, wide }: Planning, { node }: NodeContext): readonly string[] {
   const ofKubeadm = [node.name, node.address.openFor(node.name), wide.endpoint.host, addressInRange(wide.network.serviceCIDR, 1)];
-  const now = heldConfiguration(board)?.apiServer?.certSANs ?? [];
-  return now.filter((name) => !wide.certSANs.some((wanted) => wanted === name) && !ofKubeadm.some((own) => own === name) && !/^kubernetes(\.|$)/.test(name));
+  const now = (heldConfiguration(board)?.apiServer?.certSANs ?? []).map(canonicalIPv6);
+  return now.filter((name) => !wide.certSANs.some((wanted) => canonicalIPv6(wanted) === name) && !ofKubeadm.some((own) => own === name) && !/^kubernetes(\.|$)/.test(name));
 }
 
 /** The input from which kubeadm makes the certificate of this node. */
