@@ -41,7 +41,7 @@ beforeAll(async () => {
   await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', join(directory, 'kubeconfig')]);
   await mustKubewright(['lab', 'up', '--name', LAB.name, '--control-planes', '1', '--workers', '1', '--vm']);
   [controlPlane, vm] = (await machinesOf(LAB.name)) as [Machine, Machine];
-  for (const name of ['ipset', 'ipvsadm']) await installPackage(vm, name, join(directory, name));
+  for (const name of ['ipset', 'ipvsadm']) await installPackage(vm, name, join(directory, name), { deadlineMs: SLOW.deadlineMs });
   const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: vm.name }, status: { addresses: [{ type: 'InternalIP', address: vm.address }] } };
   await read(controlPlane, `echo '${JSON.stringify(node)}' | ${KUBECTL} create -f -`);
   const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json', 'kube-proxy']);
