@@ -1,9 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { manifestPath } from '../facts/kubernetes-paths.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../facts/virtual-address.ts';
+import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_UNIT } from '../facts/virtual-address.ts';
 import { FILE_FOLDERS } from '../model/control-plane-files.ts';
-import { KEEPALIVED_CONFIG } from '../planners/files/virtual-address.ts';
 import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
@@ -30,6 +29,12 @@ async function apply(world: SimWorld, wanted: ClusterEntry) {
 
 const stepsFor = async (world: SimWorld, wanted: ClusterEntry): Promise<readonly string[]> => (await planOn(world, loadedOf(clusterOf(wanted)))).plan.steps.map(({ id }) => id);
 const filesOn = (world: SimWorld, node: string): readonly string[] => Object.values(FILE_FOLDERS).flatMap((folder) => world.machine(node).paths(folder));
+const namesOn = (world: SimWorld, node: string): readonly string[] => {
+  const { names = [], addresses = [] } = world.machine(node).facts.certificates[`${PKI_DIR}/apiserver.crt`] ?? {};
+  return [...names, ...addresses];
+};
+const unitActions = ({ steps }: typeof first.plan, node: string) =>
+  steps.find(({ id }) => id === `${node}/virtual-address`)?.actions.flatMap(({ action }) => (action.kind === 'unit' ? [action.onChange] : []));
 
 function running(as: ClusterEntry = entry): SimWorld {
   const world = copyWorld(deployed, clusterOf(as));
@@ -85,8 +90,9 @@ describe('a cluster with a virtual address and files', () => {
     const next: NodeEntry = { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] };
     const wanted = { ...entry, nodes: [...entry.nodes.slice(1), next] };
     const world = running({ ...entry, nodes: [...entry.nodes, next] });
-    const { order, failed } = await apply(world, wanted);
+    const { plan, order, failed } = await apply(world, wanted);
     expect(failed).toEqual([]);
+    expect(unitActions(plan, 'cp-2')).toEqual(['reload']);
     const told = order.filter((id) => /\/(virtual-address|retire)$/.test(id));
     expect(told).toEqual([...['cp-1', 'cp-2', 'cp-3', 'cp-4'].map((node) => `${node}/virtual-address`), 'cp-1/retire']);
     expect(filesOn(world, 'cp-4')).toHaveLength(3);
@@ -101,5 +107,36 @@ describe('a cluster with a virtual address and files', () => {
     expect(failed).toEqual([]);
     for (const earlier of ['cp-1/address-free', 'cp-3/serving-certificate']) expect(order.slice(0, order.indexOf('cp-1/virtual-address'))).toContain(earlier);
     expect(await stepsFor(world, entry)).toEqual([]);
+  });
+});
+
+describe('the address for people', () => {
+  it('is elected again when the virtual address changes', async () => {
+    const [world, wanted] = [running(), { ...entry, endpoint: { virtualAddress: '10.0.0.101' } }];
+    const { plan, failed } = await apply(world, wanted);
+    expect(failed).toEqual([]);
+    for (const node of NAMES) {
+      expect(unitActions(plan, node)).toEqual(['restart']);
+      expect(namesOn(world, node).filter((name) => name.startsWith('10.0.0.10'))).toEqual(['10.0.0.101']);
+    }
+    expect(await stepsFor(world, wanted)).toEqual([]);
+  });
+
+  it('can be an external one, which comes, changes and goes without a restart', async () => {
+    const world = running();
+    const own = NAMES.map((node) => namesOn(world, node));
+    const changes = [
+      ['k8s.example.com:443', ['k8s.example.com']],
+      ['203.0.113.7', ['203.0.113.7']],
+      ['[2001:db8:0:0::5]:443', ['2001:db8::5']],
+      [undefined, []],
+    ] as const;
+    for (const [external, added] of changes) {
+      const wanted = { ...entry, endpoint: { ...entry.endpoint, external } };
+      const { plan, failed } = await apply(world, wanted);
+      expect([failed, plan.steps.flatMap(({ takesDown }) => takesDown ?? [])]).toEqual([[], []]);
+      expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(own.map((names) => [...names, ...added].toSorted()));
+      expect(await stepsFor(world, wanted)).toEqual([]);
+    }
   });
 });

@@ -201,6 +201,22 @@ describe('a cluster with a virtual address and single sign-on', () => {
     expect([(await holders()).length, (await holders(OTHER_ADDRESS)).length]).toEqual([0, 1]);
   });
 
+  it('adds, changes and removes an external name without a restart', async () => {
+    const names = ['one.example.com', 'two.example.com'];
+    const look = () => askEach(machines, (machine) => read(machine, API_SERVER));
+    const before = await look();
+    for (const external of [...names, undefined]) {
+      edit(['endpoint'], { virtualAddress: OTHER_ADDRESS, ...(external !== undefined && { external }) });
+      await apply();
+      expect((await run('kubeconfig')).stdout).toContain(`server: https://${external ?? OTHER_ADDRESS}:6443`);
+      for (const machine of machines) {
+        const shown = await read(machine, `openssl s_client -connect ${machine.address}:6443 < /dev/null 2> /dev/null | openssl x509 -noout -ext subjectAltName`);
+        expect(names.filter((name) => shown.includes(name))).toEqual(external === undefined ? [] : [external]);
+      }
+    }
+    expect(await look()).toEqual(before);
+  });
+
   it('gives up the address and the files', async () => {
     for (const key of ['endpoint', 'controlPlane']) edit([key], {});
     await apply();

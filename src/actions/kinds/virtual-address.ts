@@ -1,5 +1,5 @@
 import { unitKey } from '../../facts/keys.ts';
-import { KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
@@ -11,7 +11,6 @@ import { withHost } from '../predict.ts';
 export interface AddressHandedOverAction {
   readonly kind: 'address-handed-over';
   readonly node: string;
-  readonly address: string;
 }
 
 /** A control plane that leaves no longer asks for the virtual address. */
@@ -42,19 +41,22 @@ const SERVED_SECONDS = 60;
 /** The exit code of curl if nothing answers in time. */
 const SILENT = 28;
 
-const answersShell = (address: string): string => `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }`;
+/** Every API server has this name in its certificate. An address that has left the cluster file may be gone from there. */
+const ANY_API_SERVER = `kubernetes:${API_SERVER_PORT}`;
 
 export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
-  words: ({ node, address }) => `move ${address} to another control plane, if ${node} holds it`,
+  words: ({ node }) => `move the virtual address to another control plane, if ${node} holds it`,
   details: () => ({ command: RESTART }),
   probes: () => [],
+  // The address comes from the node, because the cluster file may have the next one already.
   // keepalived announces its end, so another one takes over at once. If none can, the step goes on: it may be their repair.
-  script: ({ node, address }) => ({
-    shell: `holds() { [ -n "$(${command('ip', '-4', '-o', 'address', 'show', 'to', `${address}/32`)})" ]; }
-${answersShell(address)}
+  script: ({ node }) => ({
+    shell: `address=$(sed -n 's|^ *\\([0-9.]*\\)/32 dev .*|\\1|p' ${KEEPALIVED_CONFIG} 2> /dev/null) || :
+holds() { [ -n "$address" ] && [ -n "$(ip -4 -o address show to "$address/32")" ]; }
+answers() { ${readyAt(ANY_API_SERVER, limitWord(2))} --resolve "${ANY_API_SERVER}:$address"; }
 if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; then
   ${RESTART}
-  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} ${quote(`an API server at ${address}`)} answers && ! holds; then :; else printf '%s\\n' ${quote(`no other control plane has taken ${address} from ${node}`)}; fi
+  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then :; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
 fi`,
     inputs: [],
   }),
@@ -82,10 +84,10 @@ export const addressFreeKind: MeansKind<AddressFreeAction> = {
   details: ({ address, interface: name }) => ({ command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name) }),
   probes: () => [],
   // Some networks answer ARP for every address. So only a machine that also accepts or rejects a connection counts.
+  // A new cluster has no CA yet, and a curl that misses its CA file may end before it connects.
   script: ({ address, interface: name }) => ({
     shell: `${command('ip', 'neighbour', 'flush', 'to', address, 'dev', name)}
-${answersShell(address)}
-status=0; answers || status=$?
+status=0; ${command('curl', '-q', '-s', '-o', '/dev/null', '--noproxy', '*', '--max-time', limitWord(2), `https://${address}:${API_SERVER_PORT}/`)} || status=$?
 mac=$(${command('ip', 'neighbour', 'show', 'to', address, 'dev', name)} | sed -n 's/.*lladdr \\([0-9a-f:]*\\).*/\\1/p')
 if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
     inputs: [],
@@ -98,7 +100,7 @@ export const addressServedKind: MeansKind<AddressServedAction> = {
   probes: () => [],
   lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
   script: ({ address }) => ({
-    shell: `${answersShell(address)}
+    shell: `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }
 is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) && [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
 kw_until ${SERVED_SECONDS} ${quote(`an API server at ${address}`)} is_served || { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
     inputs: [],

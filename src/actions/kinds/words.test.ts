@@ -46,7 +46,7 @@ it('says each action in words', () => {
     hand over the leadership of etcd, if cp-2 has it
     check that no machine has 10.0.0.100
     leave the virtual address to other control planes than cp-2
-    move 10.0.0.100 to another control plane, if cp-2 holds it
+    move the virtual address to another control plane, if cp-2 holds it
     wait until an API server answers at 10.0.0.100
     restore the snapshot of etcd on cp-1, without the nodes and pods of before
     write /etc/hosts

@@ -63,7 +63,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'etcd-handed-over', node: 'cp-2' },
   { kind: 'address-free', address: '10.0.0.100', interface: 'eth0' },
   { kind: 'address-given-up', node: 'cp-2' },
-  { kind: 'address-handed-over', node: 'cp-2', address: '10.0.0.100' },
+  { kind: 'address-handed-over', node: 'cp-2' },
   { kind: 'address-served', address: '10.0.0.100' },
   {
     ...{ kind: 'etcd-restored', node: 'cp-1', peerURL: 'https://10.0.0.11:2380', image: 'registry.k8s.io/etcd:3.6.8-0', backup: 'd3', blob, sizeBytes: 9 },

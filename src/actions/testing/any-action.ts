@@ -180,7 +180,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'etcd-compacted': fc.constant({}),
   'address-free': fc.record({ address: node, interface: node }),
   'address-given-up': fc.record({ node }),
-  'address-handed-over': fc.record({ node, address: node }),
+  'address-handed-over': fc.record({ node }),
   'address-served': fc.record({ address: node }),
   'etcd-handed-over': fc.record({ node }),
   'etcd-defragmented': fc.record({ node }),

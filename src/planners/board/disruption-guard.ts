@@ -52,8 +52,8 @@ export function guardOf({ id, turn, disrupts = [], ...draft }: Draft, pending: r
   };
 }
 
-function addressHandover({ node, virtualAddress: address }: ServingNode): readonly Planned<Action>[] {
-  return address === undefined ? [] : [means({ kind: 'address-handed-over', node, address })];
+function addressHandover({ node, virtualAddress }: ServingNode): readonly Planned<Action>[] {
+  return virtualAddress === undefined ? [] : [means({ kind: 'address-handed-over', node })];
 }
 
 function quorumGate({ own: { node, peerURL }, gateDeadlineMs }: TurnOnControlPlane): Gate {

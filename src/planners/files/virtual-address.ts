@@ -1,11 +1,11 @@
-import { KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
-import { CONFIG_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
+import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
+import { sha256 } from '../../util/sha256.ts';
 import type { NodeFile } from './patches.ts';
 
-export const KEEPALIVED_CONFIG = `${CONFIG_DIR}/virtual-address.conf`;
 /** SELinux lets keepalived run scripts without limits only from this folder. */
 const CHECK = '/usr/libexec/keepalived/kubewright-ready';
 const UNIT_PATH = `/etc/systemd/system/${VIRTUAL_ADDRESS_UNIT}`;
@@ -103,6 +103,9 @@ Nice=-10
 WantedBy=multi-user.target
 `;
 }
+
+/** Whether keepalived has started for this address. `startedWith` is the record of its inputs. */
+export const isStartedFor = (address: string, startedWith: string | undefined): boolean => startedWith?.includes(`${UNIT_PATH} ${sha256(unit(address))}\n`) === true;
 
 export function virtualAddressFiles(context: NodeContext, candidate: Candidate): readonly NodeFile[] {
   const { name, address } = context.node;

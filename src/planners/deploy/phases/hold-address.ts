@@ -1,12 +1,12 @@
 import { fileKey, platformKey, unitKey } from '../../../facts/keys.ts';
-import { VIRTUAL_ADDRESS_UNIT, interfaceFor, interfaceWith } from '../../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_UNIT, interfaceFor, interfaceWith } from '../../../facts/virtual-address.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../../board/step-handle.ts';
 import { after, isPlanned, unrefused } from '../../board/step-handle.ts';
 import { goal, means } from '../../board/step-types.ts';
 import type { Candidate } from '../../files/virtual-address.ts';
-import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_INPUTS, virtualAddressFiles } from '../../files/virtual-address.ts';
+import { VIRTUAL_ADDRESS_INPUTS, isStartedFor, virtualAddressFiles } from '../../files/virtual-address.ts';
 import { fileOfNode } from '../../machine/file-of-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
@@ -51,7 +51,9 @@ function candidateOf({ board }: Planning, context: NodeContext, address: string)
 function planCandidate(planning: Planning, context: NodeContext, address: string, needs: readonly DraftNeed[]): StepHandle {
   const { board } = planning;
   const [id, hostId] = [`${context.node.name}/virtual-address`, hostIdOfNode(context)];
-  const unit = { kind: 'unit', unit: VIRTUAL_ADDRESS_UNIT, want: 'running', inputs: VIRTUAL_ADDRESS_INPUTS, onChange: 'reload' } as const;
+  // A reload leaves the address with its holder. Another address needs a new election, and only after a start does the step wait for that.
+  const onChange = isStartedFor(address, board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.startedWith) ? 'reload' : 'restart';
+  const unit = { kind: 'unit', unit: VIRTUAL_ADDRESS_UNIT, want: 'running', inputs: VIRTUAL_ADDRESS_INPUTS, onChange } as const;
   board.look(...VIRTUAL_ADDRESS_INPUTS.map((path) => ({ probe: 'file', path, text: true }) as const));
   const candidate = candidateOf(planning, context, address);
   if (candidate === undefined) return board.refuse(id, hostId, `kubewright has found no interface in the network of ${address}`);
