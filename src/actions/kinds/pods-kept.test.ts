@@ -7,7 +7,7 @@ import { FakeRoot } from '../testing/run-compiled.ts';
 const BEFORE = 'u1 shop/web Running -\nu2 shop/db Running -\nu3 shop/job Running -\nu4 shop/old Failed OutOfcpu\n';
 
 /** The kubelet reports `after` only at the third request. Until then, the token of shop/db is the old one. */
-function restart(after: string, expected: readonly string[] = []) {
+function restart(after: string, expected: readonly string[] = [], log = '') {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves('/etc/systemd');
@@ -19,6 +19,8 @@ function restart(after: string, expected: readonly string[] = []) {
   utimesSync(`${volume}/..data`, 1, 1);
   writeFileSync(root.at('before'), BEFORE);
   writeFileSync(root.at('after'), after);
+  writeFileSync(root.at('log'), log);
+  root.standIn('journalctl', `cat ${root.at('log')}`);
   root.standIn('sleep');
   root.standIn(
     'kubectl',
@@ -34,6 +36,23 @@ const LOST = BEFORE.replace('shop/db Running -', 'shop/db Failed OutOfcpu');
 
 it('fails and names a pod that the kubelet ends only after it is Ready', () => {
   expect(restart(LOST)).toMatchObject({ exitCode: 1, output: [expect.stringContaining('the kubelet of w-1 ended these pods'), 'shop/db (OutOfcpu)'] });
+});
+
+const REPLACED = BEFORE.replace('u2 shop/db Running', 'u9 shop/db Pending');
+const denied = (uid: string): string =>
+  `I0101 00:00:00.1 7 allocation_manager.go:619] "Pod admission denied" podUID="${uid}" pod="shop/db" reason="UnexpectedAdmissionError" message="Allocate failed"\n`;
+
+it.each([
+  ['UnexpectedAdmissionError', denied('u2')],
+  ['OutOfcpu', '{"msg":"Pod admission denied","podUID":"u2","pod":{"name":"db","namespace":"shop"},"reason":"OutOfcpu"}\n'],
+  ['Preempting', 'I0101 00:00:00.1 7 preemption.go:127] "Pod evicted successfully" pod="shop/db"\n'],
+])('names a pod that its controller has deleted after the kubelet ended it: %s (kubernetes#133382)', (reason, log) => {
+  expect(restart(REPLACED, [], log)).toMatchObject({ exitCode: 1, output: [expect.any(String), `shop/db (${reason})`] });
+  expect(restart(REPLACED, ['shop/db'], log)).toMatchObject({ exitCode: 0, output: [] });
+});
+
+it('accepts a pod that its owner has replaced, and one that runs on after a denied resize', () => {
+  expect(restart(REPLACED, [], denied('u9') + denied('u1'))).toMatchObject({ exitCode: 0, output: [] });
 });
 
 it('accepts an allowed loss, and pods that fail by themselves', () => {

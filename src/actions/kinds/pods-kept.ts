@@ -37,6 +37,19 @@ export const podsNotedKind: MeansKind<PodsNotedAction> = {
 };
 
 /**
+ * The controllers of StatefulSets and DaemonSets delete a Failed pod at once. Then only the kubelet's log tells its loss from a deletion by its owner (`canAdmitPod`, and
+ * `evictPodsToFreeRequests` for the victims of a critical pod). Adds such pods to `pods-now`.
+ */
+const ADD_DELETED = String.raw`journalctl -u kubelet.service --no-pager -o cat --since "@$(stat -c %Y "$KW_IN/pods-before")" 2> /dev/null |
+  grep -E 'Pod admission denied|Pod evicted successfully' > "$KW_IN/pods-log" || :
+while read -r uid pod _; do
+  ! grep -q "^$uid " "$KW_IN/pods-now" || continue
+  reason=$(sed -n "/\"$uid\"/ s/.*[ \"]reason\"*[=:]\"\([^\" ]*\)\".*/\1/p" "$KW_IN/pods-log" | head -n 1)
+  ! grep -qF "successfully\" pod=\"$pod\"" "$KW_IN/pods-log" || reason=Preempting
+  [ -z "$reason" ] || echo "$uid $pod Failed $reason" >> "$KW_IN/pods-now"
+done < "$KW_IN/pods-before"`;
+
+/**
  * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the others as Failed with a reason. Pods without a token are
  * judged at the same time as the others.
  */
@@ -52,6 +65,7 @@ are_judged() {
 }
 : > "$KW_IN/pods-now"
 kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
+${ADD_DELETED}
 awk -v allowed=${quote(` ${expected.join(' ')} `)} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
 if [ -s "$KW_IN/pods-lost" ]; then
   printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`)}
