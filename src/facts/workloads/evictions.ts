@@ -2,11 +2,12 @@ import { count } from '../../util/count.ts';
 import type { Concern } from './concern.ts';
 import type { Budget, Pod } from './workload-facts.ts';
 import { idOf } from './workload-facts.ts';
+import type { WorkloadIndex } from './workload-index.ts';
 
 /** The circumstances of an eviction. */
 export interface Eviction {
-  readonly budgets: readonly Budget[];
-  /** Other drains come first, or came in an interrupted run. Then it only matters whether a budget allows a disruption once all of its pods are ready. */
+  readonly index: WorkloadIndex;
+  /** Other drains come first, or came in an interrupted run. Then it only matters whether a budget allows a disruption once its pods without a fault are ready. */
   readonly canWait: boolean;
 }
 
@@ -21,18 +22,25 @@ export function countingBudget(pod: Pod, budgets: readonly Budget[]): Budget | u
 const ignoresBudgets = ({ phase, deleted }: Pod): boolean => phase === 'Pending' || deleted !== undefined;
 
 /** How many pods a budget lets go without new ones. */
-export function allowedBy({ disruptionsAllowed, expectedPods, desiredHealthy }: Budget, canWait: boolean): number {
-  return canWait ? Math.max(disruptionsAllowed, expectedPods - desiredHealthy) : disruptionsAllowed;
+export function allowedBy(budget: Budget, { index, canWait }: Eviction): number {
+  const { disruptionsAllowed, expectedPods, desiredHealthy, failure } = budget;
+  return canWait && failure === undefined ? Math.max(disruptionsAllowed, expectedPods - index.faultyIn(budget).length - desiredHealthy) : disruptionsAllowed;
 }
 
 /** Why the API would not evict a pod that has not ended. Undefined if it would. */
-export function judgeEviction(pod: Pod, { budgets, canWait }: Eviction): Concern | undefined {
+export function judgeEviction(pod: Pod, { index, canWait }: Eviction): Concern | undefined {
+  const budgets = index.budgetsOf(pod);
   const blocked = (why: string): Concern => ({ effect: 'cannot-move', object: `pod ${idOf(pod)}`, why, needs: 'blocked-drain' });
   if (budgets.length > 1 && !ignoresBudgets(pod))
     return blocked(`it has several disruption budgets (${budgets.map(({ name }) => name).join(' and ')}), and the API never evicts such a pod. Keep only one of them`);
   const budget = countingBudget(pod, budgets);
-  if (budget === undefined || allowedBy(budget, canWait && pod.fault === undefined) > 0) return undefined;
+  if (budget === undefined || allowedBy(budget, { index, canWait: canWait && pod.fault === undefined }) > 0) return undefined;
+  if (budget.failure !== undefined)
+    return blocked(`its disruption budget ${budget.name} allows no disruption, because Kubernetes cannot count its pods: ${budget.failure}. Give it a number as minAvailable`);
   const counts = `needs ${count(budget.desiredHealthy, 'ready pod')} and has ${budget.currentHealthy}`;
+  const [faulty] = index.faultyIn(budget);
+  if (pod.isReady && faulty !== undefined)
+    return blocked(`its disruption budget ${budget.name} allows no disruption now: it ${counts}. Repair the pod ${idOf(faulty)} on ${faulty.node} (${faulty.fault ?? ''})`);
   if (pod.isReady)
     return blocked(
       `its disruption budget ${budget.name} allows no disruption now: it ${counts}. Add a replica, or change the budget, unless an operator lifts it after the cordon`,

@@ -18,6 +18,8 @@ export interface Drain {
   /** See `Eviction`. */
   readonly canWait: boolean;
   readonly policy: DrainPolicy;
+  /** How many pods of each budget stay Pending for good after earlier drains. The judgement adds those of this one. */
+  readonly spent: Map<Budget, number>;
 }
 
 export interface DrainVerdict {
@@ -64,18 +66,25 @@ function lost(pod: Pod, { how }: Drain): Concern {
   return how === 'evicts' ? { ...concern, needs: 'pod-loss' } : concern;
 }
 
-/** A pod that has nowhere to go uses its budget up for good. Then the other pods of that budget on the node stay. */
-function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, { canWait }: Drain, index: WorkloadIndex): ReadonlyMap<Pod, Concern> {
+/** A pod that has nowhere to go uses its budget up for good. Then the other pods of that budget stay, on this node and on those that leave after it. */
+function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, { canWait, spent }: Drain, index: WorkloadIndex): ReadonlyMap<Pod, Concern> {
   const blocked = new Map<Pod, Concern>();
   const stranded = new Map<Budget, Pod[]>();
+  const leftIn = (budget: Budget): number => allowedBy(budget, { index, canWait: true }) - (spent.get(budget) ?? 0);
   for (const pod of pods) {
-    const budgets = index.budgetsOf(pod);
-    const [concern, budget] = [judgeEviction(pod, { budgets, canWait }), countingBudget(pod, budgets)];
+    const [concern, budget] = [judgeEviction(pod, { index, canWait }), countingBudget(pod, index.budgetsOf(pod))];
     if (concern !== undefined) blocked.set(pod, concern);
+    else if (budget !== undefined && leftIn(budget) <= 0)
+      blocked.set(pod, {
+        ...about(pod, 'cannot-move', `pods of other nodes that leave use up its disruption budget ${budget.name}, because their replacements cannot start`),
+        needs: 'blocked-drain',
+      });
     else if (budget !== undefined && homeless.has(pod)) append(stranded, budget, pod);
   }
   for (const [budget, own] of stranded) {
-    const allowed = allowedBy(budget, true);
+    const allowed = leftIn(budget);
+    const forGood = own.filter((pod) => homeless.get(pod)?.isCertain === true && homeless.get(pod)?.countsDrained !== true);
+    spent.set(budget, (spent.get(budget) ?? 0) + Math.min(allowed, forGood.length));
     const why = `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, because their replacements cannot start`;
     for (const pod of own.slice(allowed)) blocked.set(pod, { ...about(pod, 'cannot-move', why), ...(homeless.get(pod)?.isCertain === true && { needs: 'blocked-drain' }) });
   }
@@ -89,14 +98,17 @@ function withPolicy(pod: Pod, concern: Concern, { podsThatStay, timeoutSeconds }
   return about(pod, podsThatStay === 'delete' ? 'ended' : 'cannot-move', `after ${timeoutSeconds} s, ${deed} (spec.rollout.drain.podsThatStay): ${concern.why}`);
 }
 
-/** Most emptyDir volumes hold caches and sockets. In a StatefulSet without claims, they hold its state. */
+/** Most emptyDir and ephemeral volumes hold caches and sockets. In a StatefulSet without claims, they hold its state. */
 function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): readonly Concern[] {
   const isState = how === 'evicts' && pod.controller?.kind === 'StatefulSet' && pod.claims.length === 0;
-  const emptyDirs = about(pod, 'loses-data', `its emptyDir ${pod.emptyDirs.join(', ')} is deleted${isState ? ', and its StatefulSet has no other volume' : ''}`);
+  const scratch = Object.entries({ emptyDir: pod.emptyDirs, 'ephemeral volume': pod.ephemerals }).flatMap(([type, names]) =>
+    names.length === 0 ? [] : [`its ${type} ${names.join(', ')} is deleted`],
+  );
+  const deleted = about(pod, 'loses-data', `${scratch.join(', and ')}${isState ? ', and its StatefulSet has no other volume' : ''}`);
   // A removal names these among the volumes of the node.
   const unpinned = returns ? index.volumesOf(pod).filter(({ path, nodeTerms }) => path !== undefined && nodeTerms === undefined) : [];
   return [
-    ...(pod.emptyDirs.length === 0 ? [] : [{ ...emptyDirs, ...(isState && { needs: 'data-loss' as const }) }]),
+    ...(scratch.length === 0 ? [] : [{ ...deleted, ...(isState && { needs: 'data-loss' as const }) }]),
     ...unpinned.map(({ name, path }) =>
       about(pod, 'loses-data', `its volume ${name} is ${path} on whichever node it runs. Unless all nodes share that directory, the data stays on ${node}`),
     ),

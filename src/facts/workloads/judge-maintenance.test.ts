@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { ListedWorkloads } from '../../sim/encode-workloads.ts';
 import { encodeWorkloads } from '../../sim/encode-workloads.ts';
+import { DRAINED_ANNOTATION } from '../cluster-facts.ts';
 import { allocatableWith } from './allocatable.ts';
 import { amountOf } from '../../model/quantity.ts';
 import type { Maintenance, NodeMaintenance } from './judge-maintenance.ts';
@@ -69,6 +70,28 @@ describe('the eviction API', () => {
       like(/\[blocked-drain\] it is not ready \(CrashLoopBackOff\).*AlwaysAllow/),
     ));
 
+  it.each([CRASHING, { phase: 'Pending', initContainerStatuses: CRASHING.containerStatuses }])(
+    'keeps a ready pod while another one of its budget crashes, even in an upgrade',
+    (status) => {
+      const pods = [web, podJson('web-2', 'w-2', { status: { conditions: [], ...status } })];
+      expect(judge({ pods, budgets: [budgetJson('web', [1, 1, 2])] }, upgrade)).toEqual(
+        like(/^cannot-move pod shop\/web-1 \[blocked-drain\] .*Repair the pod shop\/web-2 on w-2 \(CrashLoopBackOff\)/),
+      );
+      expect(judge({ pods, budgets: [budgetJson('web', [1, 1, 3])] }, upgrade)).toEqual(['moves web-1']);
+      const interrupted = [nodeJson('w-1'), nodeJson('w-2', { metadata: { annotations: { [DRAINED_ANNOTATION]: 'true' } } })];
+      expect(judge({ nodes: interrupted, pods, budgets: [budgetJson('web', [1, 1, 2])] }, upgrade)).toEqual(['moves web-1']);
+    },
+  );
+
+  it.each([
+    ['kubevirt#18063', {}],
+    ['strimzi-kafka-operator#12310', { desiredHealthy: 8, currentHealthy: 9, expectedPods: 9 }],
+  ])('keeps a pod whose budget Kubernetes cannot compute (%s)', (_report, old) => {
+    const conditions = [{ type: 'DisruptionAllowed', status: 'False', reason: 'SyncFailed', message: 'podsets does not implement the scale subresource' }];
+    const budget = { ...budgetJson('web', [0, 0]), status: { ...old, disruptionsAllowed: 0, conditions } };
+    expect(judge({ pods: [web], budgets: [budget] }, upgrade)).toEqual(like(/\[blocked-drain\] .*cannot count its pods: podsets does not implement/));
+  });
+
   it.each<readonly [string, object, object, NodeMaintenance]>([
     ['whose budget allows one disruption', web, budgetJson('web', [1, 2]), drain],
     ['whose budget allows one once its other pods are ready, in an upgrade', web, budgetJson('web', [1, 1, 2]), upgrade],
@@ -132,6 +155,22 @@ describe('a pod has nowhere to go', () => {
     expect(judge({ nodes: [nodeJson('w-1')], pods: two, budgets: [budgetJson('web', [1, 2])] })).toEqual(
       like(/^cannot-move pod shop\/web-2 \[blocked-drain\] .* lets only 1 of its 2 pods/, /^nowhere/, /^nowhere/),
     ));
+
+  it.each<readonly [string, NodeMaintenance, number, readonly string[]]>([
+    ['uses up the budget of the next node that leaves', removal, 2, ['db-2']],
+    ['leaves the rest of a larger budget to the next node that leaves', removal, 1, []],
+    ['gives the budget back when its node returns', upgrade, 2, []],
+  ])('and then %s', (_what, first, desired, blocked) => {
+    const numbers = [1, 2, 3];
+    const lists = {
+      nodes: numbers.map((number) => nodeJson(`w-${number}`)),
+      pods: numbers.map((number) => podJson(`db-${number}`, `w-${number}`, { spec: claiming(`db-${number}`) })),
+      volumes: numbers.map((number) => localVolumeJson(`db-${number}`, `w-${number}`)),
+      budgets: [budgetJson('db', [desired, 3])],
+    };
+    const lines = judge(lists, first, { nodes: [first, { ...first, node: 'w-2' }] });
+    expect(lines.flatMap((line) => /^cannot-move pod shop\/(\S+) \[blocked-drain\]/.exec(line)?.[1] ?? [])).toEqual(blocked);
+  });
 });
 
 describe('data', () => {
@@ -158,6 +197,13 @@ describe('data', () => {
     const spec = { volumes: [{ name: 'tsdb', emptyDir: {} }] };
     const pods = [podJson('web-1', 'w-1', { spec }), podJson('prometheus-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'prometheus') })];
     expect(losses({ pods }, drain)).toEqual(like(/web-1 \[-\] its emptyDir tsdb/, /prometheus-0 \[data-loss\]/));
+  });
+
+  it.each([drain, removal])('in an ephemeral volume counts like that in an emptyDir', (node) => {
+    const spec = { volumes: [{ name: 'work', ephemeral: {} }] };
+    const pods = [podJson('web-1', 'w-1', { spec }), podJson('etcd-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'etcd') })];
+    const volumes = ['web-1-work', 'etcd-0-work'].map((claim) => localVolumeJson(claim, 'w-1'));
+    expect(losses({ pods, volumes }, node)).toEqual(like(/web-1 \[-\] its ephemeral volume work is deleted$/, /etcd-0 \[data-loss\]/));
   });
 
   it('in /tmp is not worth a word', () => {

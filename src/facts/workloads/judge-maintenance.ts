@@ -6,7 +6,7 @@ import type { DrainVerdict } from './judge-drain.ts';
 import { judgeDrain } from './judge-drain.ts';
 import { judgeLocalVolumes } from './local-volumes.ts';
 import { Placement, Places } from './placement.ts';
-import type { Place, WorkloadFacts } from './workload-facts.ts';
+import type { Budget, Place, WorkloadFacts } from './workload-facts.ts';
 import { WorkloadIndex } from './workload-index.ts';
 
 type KubeletConfig = Readonly<Record<string, unknown>>;
@@ -47,14 +47,20 @@ export function judgeMaintenance({ nodes, arrivals, policy }: Maintenance, facts
   const placementOf = placements(nodes, present, later);
   const gone = new Set(nodes.flatMap(({ node, leaves }) => (leaves?.keepsDisks === false ? [node] : [])));
   const staying = facts.nodes.filter(({ name }) => !gone.has(name));
+  // The judgement of their pod names these.
+  const ephemeral = new Set(facts.pods.flatMap(({ namespace, name, ephemerals }) => ephemerals.map((volume) => `${namespace}/${name}-${volume}`)));
+  const lasting = facts.volumes.filter(({ claim }) => !ephemeral.has(claim));
+  const spentForGood = new Map<Budget, number>();
   return nodes.flatMap((maintenance): readonly NodeVerdict[] => {
     const { node, drain, leaves, restart } = maintenance;
     const place = present.byName.get(node);
     if (place === undefined) return [];
-    const drained = drain === undefined ? NOTHING : judgeDrain({ node, ...drain, returns: leaves?.forGood !== true, policy }, index, placementOf(maintenance));
+    const returns = leaves?.forGood !== true;
+    const drained =
+      drain === undefined ? NOTHING : judgeDrain({ node, ...drain, returns, policy, spent: returns ? new Map<Budget, number>() : spentForGood }, index, placementOf(maintenance));
     const used = new Set(gone.has(node) ? index.podsOn(node).flatMap((pod) => index.volumesOf(pod)) : []);
     const concerns = [
-      ...(gone.has(node) ? judgeLocalVolumes(facts.volumes, { node: place, staying, used }) : []),
+      ...(gone.has(node) ? judgeLocalVolumes(lasting, { node: place, staying, used }) : []),
       ...drained.concerns,
       ...(restart === undefined || leaves !== undefined ? [] : ofRestart(place, restart, index)),
     ];

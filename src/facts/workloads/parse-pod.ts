@@ -29,7 +29,12 @@ interface SpecJson extends ConstraintsJson {
   readonly initContainers?: readonly ContainerJson[];
   readonly resources?: { readonly requests?: Labels };
   readonly overhead?: Labels;
-  readonly volumes?: readonly { readonly name: string; readonly emptyDir?: { readonly medium?: string }; readonly persistentVolumeClaim?: { readonly claimName: string } }[];
+  readonly volumes?: readonly {
+    readonly name: string;
+    readonly emptyDir?: { readonly medium?: string };
+    readonly ephemeral?: object;
+    readonly persistentVolumeClaim?: { readonly claimName: string };
+  }[];
 }
 
 interface ContainerStatusJson {
@@ -40,6 +45,7 @@ interface StatusJson {
   readonly phase?: string;
   readonly qosClass?: string;
   readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  readonly initContainerStatuses?: readonly ContainerStatusJson[];
   readonly containerStatuses?: readonly ContainerStatusJson[];
 }
 
@@ -75,6 +81,7 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
     hostPorts: hostPortsOf(spec),
     claims: volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
     emptyDirs: emptyDirsOf(spec),
+    ephemerals: volumes.flatMap((volume) => (volume.ephemeral === undefined ? [] : [volume.name])),
   };
 }
 
@@ -83,12 +90,12 @@ function sortOf({ annotations = {}, ownerReferences = [] }: MetadataJson): Pod['
   return ownerReferences.some(({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1') ? 'daemon' : 'plain';
 }
 
-function stateOf({ phase = '', qosClass = '', conditions = [], containerStatuses = [] }: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
+function stateOf({ phase = '', qosClass = '', conditions = [], initContainerStatuses = [], containerStatuses = [] }: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
   return {
     phase,
     qos: qosClass,
     isReady: conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
-    fault: containerStatuses.map(({ state }) => state?.waiting?.reason ?? '').find((reason) => FAULTS.has(reason)),
+    fault: [...initContainerStatuses, ...containerStatuses].map(({ state }) => state?.waiting?.reason ?? '').find((reason) => FAULTS.has(reason)),
   };
 }
 

@@ -20,7 +20,9 @@ interface NodeJson {
 interface BudgetJson {
   readonly metadata: MetadataJson;
   readonly spec: { readonly selector?: LabelSelector; readonly unhealthyPodEvictionPolicy?: string };
-  readonly status?: Partial<Pick<Budget, 'disruptionsAllowed' | 'expectedPods' | 'currentHealthy' | 'desiredHealthy'>>;
+  readonly status?: Partial<Pick<Budget, 'disruptionsAllowed' | 'expectedPods' | 'currentHealthy' | 'desiredHealthy'>> & {
+    readonly conditions?: readonly { readonly reason: string; readonly message: string }[];
+  };
 }
 
 interface VolumeJson {
@@ -76,7 +78,8 @@ function parseNode({ metadata, spec = {}, status = {} }: NodeJson): Place {
 function parseBudget({ metadata: { namespace = '', name }, spec, status = {} }: BudgetJson): Budget {
   const { disruptionsAllowed = 0, expectedPods = 0, currentHealthy = 0, desiredHealthy = 0 } = status;
   const evictsUnready = spec.unhealthyPodEvictionPolicy === 'AlwaysAllow';
-  return { namespace, name, selector: spec.selector, evictsUnready, disruptionsAllowed, expectedPods, currentHealthy, desiredHealthy };
+  const failure = status.conditions?.find(({ reason }) => reason === 'SyncFailed')?.message;
+  return { namespace, name, selector: spec.selector, evictsUnready, disruptionsAllowed, expectedPods, currentHealthy, desiredHealthy, failure };
 }
 
 function parseVolume({ metadata, spec: { claimRef, local, hostPath, nodeAffinity } }: VolumeJson): readonly Volume[] {

@@ -92,6 +92,8 @@ export interface Pod {
   readonly claims: readonly string[];
   /** Names of its emptyDir volumes on disk, except that for `/tmp`. */
   readonly emptyDirs: readonly string[];
+  /** Names of its generic ephemeral volumes. Each has the claim `POD-VOLUME`, which is deleted with the pod. */
+  readonly ephemerals: readonly string[];
 }
 
 /** A PodDisruptionBudget. */
@@ -105,6 +107,8 @@ export interface Budget {
   readonly expectedPods: number;
   readonly currentHealthy: number;
   readonly desiredHealthy: number;
+  /** Why its controller cannot count its pods. Then it allows no disruption, and the other figures are old. */
+  readonly failure: string | undefined;
 }
 
 /** A PersistentVolume that holds data: it has a claim, or had one and was kept. */

@@ -39,6 +39,7 @@ export class WorkloadIndex {
   /** Few clusters have terms that select namespaces, so it is made when the first one needs it. */
   #everywhere: LabelIndex | undefined;
   readonly #budgets = new Map<Pod, Budget[]>();
+  readonly #faulty = new Map<Budget, Pod[]>();
   readonly #volumes = new Map<string, Volume[]>();
 
   constructor(facts: WorkloadFacts) {
@@ -50,6 +51,10 @@ export class WorkloadIndex {
     }
     this.#byNamespace = new Map([...byNamespace].map(([namespace, pods]) => [namespace, new LabelIndex(pods)]));
     for (const budget of facts.budgets) for (const pod of budget.selector === undefined ? [] : this.selected(budget.namespace, budget.selector)) append(this.#budgets, pod, budget);
+    // Pods may crash only because an interrupted run has left a node drained. That must not keep the next run from ending it.
+    const isInterrupted = facts.nodes.some(({ isMarked }) => isMarked);
+    for (const [pod, budgets] of isInterrupted ? [] : this.#budgets)
+      if (pod.fault !== undefined && pod.deleted === undefined && !hasEnded(pod)) for (const budget of budgets) append(this.#faulty, budget, pod);
     for (const volume of facts.volumes) append(this.#volumes, volume.claim, volume);
   }
 
@@ -64,6 +69,11 @@ export class WorkloadIndex {
 
   budgetsOf(pod: Pod): readonly Budget[] {
     return this.#budgets.get(pod) ?? [];
+  }
+
+  /** The pods of a budget, on all nodes, that do not get ready by waiting. */
+  faultyIn(budget: Budget): readonly Pod[] {
+    return this.#faulty.get(budget) ?? [];
   }
 
   volumesOf({ namespace, claims }: Pod): readonly Volume[] {
