@@ -65,8 +65,11 @@ export function watchWorkloads(operator: OperatorKubectl): () => Promise<{ reado
     for (const app of ['db', 'web']) if (nodeOf(app) === undefined) violations.push(`${new Date().toISOString()} ${app}`);
     const node = nodeOf('primary');
     const mustMove = rows.some(([isCordoned, name]) => isCordoned === 'true' && name === node);
-    if (mustMove && !isLifted && (await tryKubectl(operator, 'delete', 'pdb', 'primary', '--ignore-not-found')).exitCode === 0) [isLifted, lifted] = [true, lifted + 1];
-    else if (node !== undefined && !mustMove && isLifted)
+    // A request that has failed may have taken effect, so only the cluster knows whether the budget exists.
+    if (mustMove) {
+      isLifted = true;
+      if ((await tryKubectl(operator, 'delete', 'pdb', 'primary', '--ignore-not-found', '--request-timeout=10s')).stdout !== '') lifted += 1;
+    } else if (node !== undefined && isLifted)
       isLifted = await apply(operator, budget('primary')).then(
         () => false,
         () => true,

@@ -71,8 +71,8 @@ describe('os update on three control planes and two workers', () => {
   it('continues, and stops at a worker that does not return, also in the next run', async () => {
     const [first, second] = machines.filter(({ role }) => role === 'worker');
     await read(first!, 'touch /root/stay-off');
-    // The first limit must also be enough for the control planes.
-    for (const minutes of ['2', '1']) {
+    // The first limit must also be enough for the control planes. systemd may wait 90 s for their containers, and again for other processes.
+    for (const minutes of ['5', '1']) {
       const { exitCode, stdout, stderr } = await kubewright([...update, '--timeout', minutes]);
       expect(stdout + stderr).toMatch(/w-1 has not come back from its reboot(; nothing was changed| \(waited)/);
       expect(exitCode).not.toBe(0);
