@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { NodeChoice } from '../app/maintenance/choose-nodes.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { REBOOT_WANTED } from '../facts/machine/reboot-state.ts';
+import { planReboots } from '../planners/maintenance/plan-reboots.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
 import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
 import type { AttemptEnd, Command, Hooks } from './deployment.ts';
@@ -137,6 +138,45 @@ it('goes no further while the package manager of a drained node is broken', asyn
   await osUpdate(world, loaded, killedAt('cp-1/update-os', 'step.started'));
   world.machine('cp-1').write(MIRROR, '--broken 2');
   await expect(osUpdate(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('has drained cp-1') });
+});
+
+describe('with conditions, after a run that has left w-1 drained', () => {
+  const conditions = { all: [{ resource: 'volumes.longhorn.io', for: 'jsonpath={.status.robustness}=healthy' }], timeoutSeconds: 60 };
+  const careful = loadedOf({ ...loaded.cluster, wide: { ...loaded.cluster.wide, conditions }, rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2'] }] });
+
+  /** The volume does not recover, so no further node may go down. */
+  async function interrupted(): Promise<SimWorld> {
+    const world = running('libc6 2');
+    await rebootsOn({ choice: named('w-1'), reboots: 'needed', updates: true })(world, loaded, killedAt('w-1/prove-return', 'step.started'));
+    world.conditions = () => '0\tlonghorn-system/pvc-1\tdegraded\t\n0\tok\n';
+    return world;
+  }
+
+  it.each([
+    ['cp-1', ALL],
+    ['w-2', named('w-1', 'w-2')],
+  ])('os update uncordons it first, and waits for them before %s', async (next, choice) => {
+    const world = await interrupted();
+    const end = await rebootsOn({ choice, reboots: 'needed', updates: true })(world, careful);
+    expect([rebootsIn(world), cordonedIn(world)]).toEqual([['w-1'], []]);
+    expect(failuresOf(end)).toEqual([expect.stringContaining(`${next}/conditions-for-os-update`)]);
+  });
+
+  it('node drain does not wait for them before that node', async () => {
+    const world = await interrupted();
+    expect(failuresOf(await cordonsOn({ choice: named('w-1'), want: 'drained' })(world, careful))).toEqual([]);
+  });
+});
+
+it('does not wait for a silent kubelet to confirm the end of its pods before a reboot', async () => {
+  const { planned } = await rebootAll(running(), loaded);
+  const { cluster } = planned.snapshot;
+  if (cluster.state !== 'known') throw new Error(cluster.why);
+  const nodes = { ...cluster.value.nodes, 'w-1': { ...cluster.value.nodes['w-1']!, isReady: false, isSilent: true as const } };
+  const snapshot = { ...planned.snapshot, cluster: { ...cluster, value: { ...cluster.value, nodes } } };
+  const { plan } = planReboots({ ...loaded, snapshot, chosen: new Set(NODES), reboots: 'always', deadlineMs: 1000, nowMs: 0 });
+  const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  expect(actions.flatMap((action) => (action.kind === 'node-drained' && action.isCutOff === true ? [action.node] : []))).toEqual(['w-1']);
 });
 
 it('leaves out a worker that was down before, and says so in its exit code', async () => {

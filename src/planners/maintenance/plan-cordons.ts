@@ -1,3 +1,4 @@
+import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { DraftBoard } from '../board/draft-board.ts';
@@ -20,8 +21,10 @@ const ANY = { anyOf: CONTROL_PLANES } as const;
 export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: CordonsInput): DeployPlan {
   const board = new DraftBoard(snapshot);
   const turns = new Turns(board);
+  const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   for (const [index, node] of nodes.entries()) {
-    const conditions = conditionsDraft(wide, `${node}/conditions-for-drain`, node);
+    // The conditions may not hold because an earlier run has drained this very node.
+    const conditions = DRAINED_ANNOTATION in (registered[node]?.annotations ?? {}) ? undefined : conditionsDraft(wide, `${node}/conditions-for-drain`, node);
     if (conditions !== undefined) turns.addMeans(conditions);
     const later = index === 0 ? nodes.slice(1) : [];
     turns.add({

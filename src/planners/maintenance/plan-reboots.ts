@@ -75,6 +75,8 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
       isDue: ({ node }) => work.has(node.name),
       // The pods of the only node have nowhere to go.
       drains: ({ node }) => members.length > 1 && isDisturbing(work.get(node.name)),
+      // A hung kubelet is a common reason for a reboot, which ends its pods.
+      isCutOff: ({ node }) => registered[node.name]?.isSilent === true && typeof work.get(node.name)?.reboot === 'object',
       work: (context, own) => draftTurn(context, work.get(context.node.name), { turns: own, deadlineMs: input.deadlineMs }),
     },
   );

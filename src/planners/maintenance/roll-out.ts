@@ -9,7 +9,7 @@ import { CONTROL_PLANES } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf } from './batches.ts';
-import type { WorkerState } from './batches.ts';
+import type { WorkerState, WorkerStates } from './batches.ts';
 import type { RolloutRules } from './drain-drafts.ts';
 import { conditionsDraft, drainDraft } from './drain-drafts.ts';
 
@@ -35,6 +35,8 @@ export interface Rollout {
   readonly isDue: (context: NodeContext) => boolean;
   /** Whether its pods must move first. Default: yes. */
   readonly drains?: (context: NodeContext) => boolean;
+  /** Whether its kubelet will never confirm that a pod has ended. Default: no. */
+  readonly isCutOff?: (context: NodeContext) => boolean;
   /** Drafts the work. Its last step must end when the node can run pods. */
   readonly work: (context: NodeContext, turns: Turns) => void;
   /** The control planes that drain and uncordon. Default: all. */
@@ -55,24 +57,23 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   const states = new Map(scope.board.read(undefined, statesKey));
   const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true;
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
-  const todo = contexts.filter((context) => due.has(context) || isDrained(context));
-  const controlPlanes = todo.filter(({ node }) => node.role === 'control-plane').toSorted((a, b) => Number(isDrained(b)) - Number(isDrained(a)));
-  const workers = new Map(todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]));
-  // The conditions may not hold while a node is drained, and only its turn changes that.
-  let drained = todo.filter(isDrained).length;
-  const begin = (batch: readonly NodeContext[]): void => {
-    if (drained === 0 && batch.some((context) => due.has(context))) awaitConditions(scope, rollout, batch);
-    drained -= batch.filter(isDrained).length;
+  const inTurns = (todo: readonly NodeContext[], known: WorkerStates, begin?: (batch: readonly NodeContext[]) => void): void => {
+    for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
+      begin?.([context]);
+      takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
+    }
+    const workers = new Map(todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]));
+    for (const names of batchesOf(new Set(workers.keys()), groups, known)) {
+      const batch = names.flatMap((name) => workers.get(name) ?? []);
+      begin?.(batch);
+      turns.inBatches(batch, batch.length, (context, own) => takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }));
+    }
   };
-  for (const context of controlPlanes) {
-    begin([context]);
-    takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
-  }
-  for (const names of batchesOf(new Set(workers.keys()), groups, states)) {
-    const batch = names.flatMap((name) => workers.get(name) ?? []);
-    begin(batch);
-    turns.inBatches(batch, batch.length, (context, own) => takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }));
-  }
+  const [drained, others] = [contexts.filter(isDrained), [...due].filter((context) => !isDrained(context))];
+  // The conditions may not hold while a node is drained, and only its turn changes that. So these nodes share no batch with others.
+  inTurns(drained, states);
+  const back = new Set<string>(drained.map(({ node }) => node.name));
+  inTurns(others, new Map([...states].filter(([name]) => !back.has(name))), (batch) => awaitConditions(scope, rollout, batch));
 }
 
 function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: readonly NodeContext[]): void {
@@ -87,11 +88,11 @@ interface Turn {
   readonly isDue: boolean;
 }
 
-function takeTurn({ wide }: Scope, { purpose, drains = () => true, work, pool = CONTROL_PLANES }: Rollout, { context, turns, isDue }: Turn): void {
+function takeTurn({ wide }: Scope, { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout, { context, turns, isDue }: Turn): void {
   const node = context.node.name;
   // Reviewed plans of upgrades have the short ids.
   const [drain, back] = purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
-  if (isDue && drains(context)) turns.add(drainDraft(wide, { id: `${node}/${drain}`, node, pool }));
+  if (isDue && drains(context)) turns.add(drainDraft(wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }));
   if (isDue) work(context, turns);
   turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });
 }
