@@ -119,3 +119,39 @@ it('rejects --dead for a node whose machine answers under a new name', async () 
   expect(printed).toContain('its machine answers, although --dead names it');
   expect(exitCode).toBe(5);
 });
+
+async function runFresh(line: string, happens?: (world: SimWorld) => unknown) {
+  const world = copyWorld(deployed, loaded.cluster);
+  writeFileSync(path, `${FILE.replace('22, role: worker', '22, pool: storage')}  pools: { storage: { role: worker } }\n`);
+  happens?.(world);
+  return run(world, `kubewright ${line}`);
+}
+
+it.each([
+  ['node reboot w1', 'did you mean w-1?'],
+  ['node reboot w-3', 'use one of cp-1 to cp-3, w-1, w-2'],
+  ['node reboot storage', 'for the nodes of that pool, write --pool storage'],
+  ['node reboot all', 'for all nodes, write --all'],
+  ['node drain w-1,w-2', 'separate the names with spaces'],
+  ['node drain 10.0.0.21', 'write the name of the node with that address: w-1'],
+  ['node drain --pool w-1', 'w-1 is a node. Name it without --pool'],
+  ['node drain w-1 --dry-run --allow podloss=w-1', 'did you mean --allow pod-loss=w-1?'],
+  ['node drain w-1 --allow all', 'use one of blocked-drain, pod-loss, data-loss, dead-package-source'],
+  ['node reboot w-1 --dry-run --allow pod-loss=w-9', 'its nodes are cp-1, cp-2, cp-3, w-1, w-2'],
+  ['os update --allow dead-package-sorce', 'did you mean --allow dead-package-source?'],
+  ['os update --all w-1', 'name nodes, or pools with --pool POOL, or use only --all'],
+])('rejects %s with a hint', async (line, hint) => expect(await runFresh(line)).toEqual({ exitCode: 2, printed: expect.stringContaining(`next: ${hint}\n`) }));
+
+it.each([
+  ['--all', '--all'],
+  ['--verify', '--all'],
+  ['--pool storage', '--pool storage'],
+])('after os update %s --no-reboot, proposes to reboot the same nodes', async (flags, choice) => {
+  const { printed } = await runFresh(`os update ${flags} --no-reboot`, (world) => world.machine('w-2').write(MIRROR, 'libc6 2'));
+  expect(printed).toContain(`kubewright node reboot ${choice} --if-needed`);
+});
+
+it('keeps --timeout in the command that continues a run', async () => {
+  const { printed } = await runFresh('node reboot w-1 --timeout 40', (world) => world.machine('w-1').cut());
+  expect(printed).toContain('kubewright node reboot w-1 -f cluster.yaml --timeout 40');
+});

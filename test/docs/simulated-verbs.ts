@@ -8,6 +8,7 @@ import type { Verbs } from '../../src/app/verbs.ts';
 import { reportJson } from '../../src/contract/report.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { madeFor } from '../../src/sim/deployment.ts';
+import { pollClockOf } from '../../src/app/run/poll-clock.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import type { SimWorld } from '../../src/sim/sim-world.ts';
 import { NO_PACKING } from '../../src/artifacts/packed-artifacts.ts';
@@ -38,7 +39,7 @@ export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
     estimate: async () => ({ withEstimate: (planned) => planned }),
     reset: async () => ({ ...reset, planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)) }),
     maintenance: async () => ({
-      planNodeReboots: (loaded, request) => clock.drive(planNodeReboots(loaded, request)),
+      planNodeReboots: (loaded, request) => clock.drive(planNodeReboots(loaded, { ...request, clock: pollClockOf(clock) })),
       planNodeCordons: (loaded, request) => clock.drive(planNodeCordons(loaded, request)),
     }),
     apply: async () => ({

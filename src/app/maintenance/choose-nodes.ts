@@ -15,17 +15,32 @@ export function chooseNodes({ nodes }: Pick<Cluster, 'nodes'>, { names, pools, i
   const isNamed = names.length + pools.length > 0;
   if (isAll === isNamed) throw new AppError('usage', isAll ? '--all stands for all nodes, and the command also names some' : 'the command names no node', { hint: HOW });
   const all: readonly string[] = nodes.map(({ name }) => name);
-  expectKnown(names, all, 'node');
-  expectKnown(pools, [...new Set(nodes.flatMap(({ pool }) => pool ?? []))], 'node in the pool');
+  const allPools = [...new Set(nodes.flatMap(({ pool }) => pool ?? []))];
+  expectKnown(names, all, 'node', (word) => {
+    if (allPools.includes(word)) return `for the nodes of that pool, write --pool ${word}`;
+    if (word === 'all') return 'for all nodes, write --all';
+    if (word.includes(',')) return 'separate the names with spaces';
+    const owner = nodes.find(({ name, address }) => address.openFor(name) === word);
+    return owner && `write the name of the node with that address: ${owner.name}`;
+  });
+  expectKnown(pools, allPools, 'node in the pool', (word) => (all.includes(word) ? `${word} is a node. Name it without --pool` : undefined));
   return nodes.filter(({ name, pool = '' }) => isAll || names.includes(name) || pools.includes(pool)).map(({ name }) => name);
 }
 
 const HOW = 'name nodes, or pools with --pool POOL, or use only --all';
 
-function expectKnown(given: readonly string[], known: readonly string[], what: string): void {
+const digitsOf = (name: string): string => name.replaceAll(/\D/g, '');
+
+function expectKnown(given: readonly string[], known: readonly string[], what: string, explain: (word: string) => string | undefined): void {
   const unknown = given.find((name) => !known.includes(name));
   if (unknown === undefined) return;
-  const meant = suggest(unknown, known);
+  // A name with another number is another machine, and no correction.
+  const meant = suggest(
+    unknown,
+    known.filter((name) => digitsOf(name) === digitsOf(unknown)),
+  );
   const others = known.length === 0 ? 'no node has a pool. Name the nodes' : `use one of ${nameRanges(known)}`;
-  throw new AppError('usage', `the cluster file has no ${what} ${JSON.stringify(unknown)}`, { hint: meant === undefined ? others : `did you mean ${meant}?` });
+  throw new AppError('usage', `the cluster file has no ${what} ${JSON.stringify(unknown)}`, {
+    hint: explain(unknown) ?? (meant === undefined ? others : `did you mean ${meant}?`),
+  });
 }

@@ -7,7 +7,6 @@ import { planReboots } from '../../planners/maintenance/plan-reboots.ts';
 import type { RebootsInput } from '../../planners/maintenance/plan-reboots.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { checkConsentedNodes, checkConsents } from '../consents/check-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
@@ -17,7 +16,7 @@ import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
 import { judgeWorkloads } from '../workloads/judge-workloads.ts';
 import type { NodeChoice } from './choose-nodes.ts';
 import { chooseNodes } from './choose-nodes.ts';
-import { DEAD_PACKAGE_SOURCE, listOsUpdates } from './list-os-updates.ts';
+import { listOsUpdates } from './list-os-updates.ts';
 import type { RebootContext } from './look-for-maintenance.ts';
 import { lookAfterReboots, lookForMaintenance, withOnly } from './look-for-maintenance.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
@@ -38,7 +37,7 @@ export interface RebootRequest extends RebootContext, Pick<RebootsInput, 'reboot
 export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequest): Promise<PlannedMaintenance> {
   const { cluster, desired } = loaded;
   const { reboots, deadlineMs } = request;
-  const chosen = checkedChoice(loaded, request.choice, request);
+  const chosen = chooseNodes(cluster, request.choice);
   const context = withOnly(cluster, chosen, request);
   const snapshot = await lookAfterReboots(cluster, chosen, context);
   const updates = request.updates ? { updates: await listOsUpdates(chosen, snapshot, context) } : {};
@@ -93,7 +92,7 @@ export interface CordonRequest extends SettleContext {
 /** Plans `node drain` and `node uncordon`. They need only the API, so the machines of the nodes may be off. */
 export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequest): Promise<PlannedMaintenance> {
   const { cluster, desired } = loaded;
-  const chosen = checkedChoice(loaded, request.choice, request);
+  const chosen = chooseNodes(cluster, request.choice);
   const context = withOnly(cluster, [], request);
   const snapshot = await lookForMaintenance(cluster, context);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
@@ -101,15 +100,6 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
   if (absent.length > 0) throw new AppError('refused', `the cluster has no node ${nameRanges(absent)}; nothing was changed`, { hint: 'name only nodes that have joined' });
   const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes: chosen });
   return { ...(await runnable(loaded, snapshot, plan, context)), notes: [] };
-}
-
-/** Throws `usage` before any machine is asked. */
-function checkedChoice({ cluster }: LoadedCluster, choice: NodeChoice, { purpose }: SettleContext): readonly string[] {
-  if (purpose.kind === 'run') {
-    checkConsents(cluster, { allowed: purpose.consents.allowed.filter(({ code }) => code !== DEAD_PACKAGE_SOURCE) });
-    checkConsentedNodes(cluster, purpose.consents.allowed);
-  }
-  return chooseNodes(cluster, choice);
 }
 
 async function runnable({ cluster }: LoadedCluster, snapshot: Snapshot, drafted: DeployPlan, context: SettleContext): Promise<RunnablePlan> {

@@ -12,6 +12,7 @@ import {
 import { AppError } from '../../errors/app-error.ts';
 import { errorCodes } from '../../errors/codes.ts';
 import { kebab } from '../flags/flag-words.ts';
+import { hintForGuess } from './known-guesses.ts';
 
 const LEAST_LETTERS = 3;
 /** Flags of `apply` that people also pass to `plan`. */
@@ -21,12 +22,13 @@ const CONSENTS = new Set(['allow', 'yes']);
 export function usageError(error: unknown, command: string): AppError {
   if (error instanceof FlagNotFoundError && command.endsWith(' plan') && CONSENTS.has(error.input))
     return new AppError('usage', `unknown flag --${error.input}`, { hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`, cause: error });
-  const { what, meant = [], input = '', hint = hintOf(input, meant, command), details = [] } = wordsOf(error);
+  const guess = error instanceof FlagNotFoundError ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
+  const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });
 }
 
 /** People try these without `node`. The names of other commands are similar to some of them. */
-const OF_NODE = new Set(['add', 'move', 'remove', 'replace']);
+const OF_NODE = new Set(['add', 'move', 'remove', 'replace', 'reboot', 'drain', 'uncordon']);
 
 /** What other tools call `node remove`. */
 const REMOVES = new Set(['delete', 'rm']);
@@ -39,6 +41,8 @@ const BY_EDIT = new Map([
 
 /** The error for an unknown command. */
 export function unknownCommand(input: string, corrections: readonly string[], command: string): AppError {
+  const guess = hintForGuess(command, input);
+  if (guess !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: guess });
   const edit = BY_EDIT.get(input);
   if (edit !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `${edit} in the cluster file, then run kubewright plan` });
   if (REMOVES.has(input) && command.endsWith(' node')) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `did you mean remove? see ${command} --help` });

@@ -6,6 +6,7 @@ import { nodeParameter } from '../flags/node-parameter.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { carryOutFlags } from '../run/carry-out-command.ts';
+import { REBOOT_MINUTES } from './reboot-minutes.ts';
 import type { ChoiceFlags, DrainFlags, RebootFlags, UpdateFlags } from './maintenance.ts';
 
 const MOST_MINUTES = 1440;
@@ -21,7 +22,7 @@ const choiceFlags = {
 } as const;
 
 const rebootFlags = {
-  timeout: { kind: 'parsed', parse: parseMinutes, default: '15', placeholder: 'MINUTES', brief: 'time for a machine to come back from its reboot' },
+  timeout: { kind: 'parsed', parse: parseMinutes, default: String(REBOOT_MINUTES), placeholder: 'MINUTES', brief: 'time for a machine to come back from its reboot' },
   ...allowFlag,
   ...verifyFlag,
   ...carryOutFlags,
@@ -59,7 +60,11 @@ const drain = buildCommand<DrainFlags, string[]>({
 const uncordon = buildCommand<ChoiceFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).uncordon,
   parameters: { flags: { ...choiceFlags, ...carryOutFlags }, aliases, positional },
-  docs: describeCommand({ brief: 'let nodes take pods again', examples: ['kubewright node uncordon w-1', 'kubewright node uncordon --all'] }),
+  docs: describeCommand({
+    brief: 'let nodes take pods again',
+    text: 'Lets cordoned nodes take pods again. Pods that have moved away do not come back by themselves.',
+    examples: ['kubewright node uncordon w-1', 'kubewright node uncordon --all'],
+  }),
 });
 
 /** Commands below `node` that leave the cluster file as it is. */
@@ -68,7 +73,12 @@ export const maintenanceRoutes = { reboot, drain, uncordon };
 const update = buildCommand<UpdateFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).update,
   parameters: {
-    flags: { pool: choiceFlags.pool, reboot: { kind: 'boolean', default: true, brief: 'reboot nodes whose system asks for it' }, ...rebootFlags },
+    flags: {
+      ...choiceFlags,
+      all: { ...choiceFlags.all, brief: 'all nodes, as without names and pools' },
+      reboot: { kind: 'boolean', default: true, brief: 'reboot nodes whose system asks for it' },
+      ...rebootFlags,
+    },
     aliases,
     positional,
   },

@@ -1,4 +1,5 @@
 import type { Consent } from '../../app/consents/consents.ts';
+import { checkAllowed } from '../../app/maintenance/check-allowed.ts';
 import type { NodeChoice } from '../../app/maintenance/choose-nodes.ts';
 import type { PlannedMaintenance, RebootRequest } from '../../app/maintenance/plan-maintenance.ts';
 import { quote } from '../../shell/quote.ts';
@@ -7,6 +8,7 @@ import { consentWords } from '../flags/allow-words.ts';
 import { fileWords } from '../flags/flags.ts';
 import type { CarryOutFlags, PlannedCommand } from '../run/carry-out-command.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
+import { REBOOT_MINUTES } from './reboot-minutes.ts';
 
 export interface ChoiceFlags extends CarryOutFlags {
   readonly pool?: readonly string[];
@@ -26,7 +28,7 @@ export interface RebootFlags extends TurnFlags {
   readonly ifNeeded?: boolean;
 }
 
-export interface UpdateFlags extends Omit<TurnFlags, 'all'> {
+export interface UpdateFlags extends TurnFlags {
   readonly reboot: boolean;
 }
 
@@ -45,8 +47,9 @@ export async function reboot(this: CliContext, flags: RebootFlags, ...names: rea
 
 export async function update(this: CliContext, flags: UpdateFlags, ...names: readonly string[]): Promise<void> {
   const command = `os update${choiceWords(flags, names)}${flags.reboot ? '' : ' --no-reboot'}`;
-  const next = flags.reboot ? [] : [`kubewright node reboot --all --if-needed${fileWords(flags.file)} reboots the nodes that wait for it`];
-  const choice = choiceOf({ ...flags, all: names.length === 0 && flags.pool === undefined }, names);
+  const chosen = { ...flags, all: flags.all ?? (names.length === 0 && flags.pool === undefined) };
+  const next = flags.reboot ? [] : [`kubewright node reboot${choiceWords(chosen, names)} --if-needed${fileWords(flags.file)} reboots the nodes that wait for it`];
+  const choice = choiceOf(chosen, names);
   await takeTurns(
     this,
     flags,
@@ -63,10 +66,13 @@ function takeTurns(
 ): Promise<void> {
   return carryOutCommand<PlannedMaintenance>(context, flags, {
     ...wish,
-    words: consentWords(flags.allow ?? []),
+    words: `${flags.timeout === REBOOT_MINUTES ? '' : ` --timeout ${flags.timeout}`}${consentWords(flags.allow ?? [])}`,
     verify: flags.verify,
     notes: ({ notes }) => notes,
-    plan: async (loaded, settle) => (await context.verbs.maintenance()).planNodeReboots(loaded, { ...settle, ...request, deadlineMs: flags.timeout * 60_000 }),
+    plan: async (loaded, settle) => {
+      checkAllowed(loaded.cluster, flags.allow ?? []);
+      return (await context.verbs.maintenance()).planNodeReboots(loaded, { ...settle, ...request, deadlineMs: flags.timeout * 60_000 });
+    },
   });
 }
 
@@ -76,7 +82,10 @@ export async function drain(this: CliContext, flags: DrainFlags, ...names: reado
     words: consentWords(flags.allow ?? []),
     goal: 'the nodes are drained and cordoned',
     next: [`kubewright node uncordon${choiceWords(flags, names)}${fileWords(flags.file)} lets them take pods again`],
-    plan: async (loaded, settle) => (await this.verbs.maintenance()).planNodeCordons(loaded, { ...settle, choice: choiceOf(flags, names), want: 'drained' }),
+    plan: async (loaded, settle) => {
+      checkAllowed(loaded.cluster, flags.allow ?? []);
+      return (await this.verbs.maintenance()).planNodeCordons(loaded, { ...settle, choice: choiceOf(flags, names), want: 'drained' });
+    },
   });
 }
 

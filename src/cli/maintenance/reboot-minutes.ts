@@ -1,0 +1,2 @@
+/** The default of `--timeout`. */
+export const REBOOT_MINUTES = 15;
