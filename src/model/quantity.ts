@@ -2,6 +2,9 @@ const DECIMAL: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, '': 0, 
 const BINARY = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 const QUANTITY = /^\+?(\d+\.?\d*|\.\d+)(?:[eE]([-+]?\d+)|([numkMGTPE]?)|([KMGTPE]i))$/;
 
+/** Whether a text is a quantity of Kubernetes, and not a negative one. */
+export const isQuantity = (text: string): boolean => QUANTITY.test(text);
+
 /** A quantity of Kubernetes as the scheduler counts it, rounded up. 0 if it is not one. */
 export function amountOf(resource: string, quantity: unknown): number {
   const [, digits, exponent, decimal = '', binary] = QUANTITY.exec(String(quantity)) ?? [];

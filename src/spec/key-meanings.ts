@@ -68,8 +68,14 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['privateregistries', 'registryconfiguration', 'containerdregistriesmirrors', 'registrymirrors'], to('spec.registries')),
 };
 
-/** Maps in which every key has the same meaning, by their path without list positions. */
-const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning>> = {
+const ofKubelet = (key: string): KeyMeaning | undefined => (/^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined);
+const FORCED_DRAIN: KeyMeaning = { to: ['drain.podsThatStay'], how: 'to delete pods despite their budgets after the time limit, write podsThatStay: delete' };
+
+/** Meanings that depend on the map, by its path without list positions. */
+const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefined>> = {
+  ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.kubelet`, ofKubelet])),
+  'spec.rollout.drain': (key) => (key === 'timeout' ? to('drain.timeoutSeconds') : key === 'force' || key === 'disableeviction' ? FORCED_DRAIN : undefined),
+  'spec.rollout.conditions': (key) => (key === 'kind' || key === 'type' ? to('conditions.resource') : undefined),
   'spec.endpoint': (key) => (key.endsWith('port') ? ENDPOINT_PORT : ENDPOINT),
 };
 
@@ -82,7 +88,7 @@ const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '
 /** The meaning of a key that a cluster file does not have at this place. `place` is the path of its map, such as `spec.nodes`. */
 export function meaningOfKey(key: string, place: string): KeyMeaning | undefined {
   const word = plain(key);
-  return MEANINGS_AT[place]?.(word) ?? (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined);
+  return MEANINGS_AT[place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME')]?.(word) ?? (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined);
 }
 
 const CONTROL_PLANE_WORDS = ['master', 'controller', 'controlplane', 'server', 'manager', 'etcd', 'single', 'controller+worker'];

@@ -37,6 +37,11 @@ describe('a wrong key is answered with the right one', () => {
       'did you mean config.readOnlyPort? -> write it as spec.kubelet.config.readOnlyPort',
     ],
     ['a flag beside extraArgs', inSpec('controlPlane: { apiServer: { event-ttl: 2h } }'), 'write it as spec.controlPlane.apiServer.extraArgs.event-ttl'],
+    ['flags of the kubelet', inSpec('kubelet: { extraArgs: { max-pods: 5 } }'), 'kubelet: { config: { FIELD: VALUE } }'],
+    ['flags of the kubelets of a pool', inSpec('pools: { a: { kubelet: { flags: {} } } }'), 'kubelet: { config: { FIELD: VALUE } }'],
+    ['the time limit of kubectl drain', inSpec('rollout: { drain: { timeout: 60 } }'), 'did you mean timeoutSeconds?'],
+    ['a forced drain', inSpec('rollout: { drain: { force: true } }'), 'write podsThatStay: delete'],
+    ['the kind of an object', inSpec('rollout: { conditions: [{ kind: Pod, for: condition=Ready }] }'), 'did you mean resource?'],
     ['a slip', inSpec('networks: {}'), 'did you mean network? -> write network'],
     ['something that nothing is like', inSpec('frobnicate: 1'), 'unknown key "frobnicate" -> remove it; the keys here are kubernetes, '],
   ])('%s', (_what, parts, answer) => expect(unknownKeysOf(parts)).toContainEqual(expect.stringContaining(answer)));
@@ -67,6 +72,9 @@ function worker1(settings: string): Parts {
 }
 
 it.each([
+  ['rollout: { drain: { timeoutSeconds: 1.5 } }', ['timeoutSeconds is 1.5, not a whole number -> write a whole number']],
+  ['dns: { clusterDNS: 169.254.25.10 }', ['clusterDNS is "169.254.25.10", not a list -> write a list']],
+  ['kubelet: { config: { systemReserved: { cpu: 1 } } }', [expect.stringContaining('systemReserved has 1 for "cpu", not text -> put it in quotes: "1"')]],
   ['defaults: 2', []],
   ['defaults: [audit-log, encrypted-secrets]', []],
   ['defaults: [audit-log, encrypt-secrets]', [expect.stringMatching(/^defaults "encrypt-secrets" is not .* -> write encrypted-secrets$/)]],

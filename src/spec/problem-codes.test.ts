@@ -104,6 +104,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'dns-amount-invalid': [dns('resources: { limits: { memory: ¦512m } }'), dns('resources: { requests: { cpu: ¦1core } }')],
   'dns-request-over-limit': [dns('resources: { requests: { memory: ¦1Gi }, limits: { memory: 1G } }')],
   'dns-setting-unused': [dns('provider: none, replicas: ¦3')],
+  'corefile-misplaced': [dns('extraPlugins: ¦"forward . 192.0.2.1"'), dns('extraPlugins: ¦"a.example:53 { log }"'), dns('extraServers: ¦log')],
   'corefile-invalid': [dns('extraPlugins: ¦"hosts {"'), dns('extraPlugins: ¦"} a.example {"')],
 
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
@@ -243,6 +244,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     kubeProxy('conntrack: { tcpCloseWaitTimeout: ¦60 }'),
     kubelet('crashLoopBackOff: { maxContainerRestartPeriod: ¦1 }'),
   ],
+  'field-value-rejected': [kubelet('maxPods: ¦-5'), nodeKubelet('cpuManagerPolicy: ¦Static')],
   'field-surprising': [
     kubelet('¦evictionHard: { memory.available: 200Mi }'),
     kubelet('¦readOnlyPort: 10255'),
@@ -316,7 +318,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'store-url-invalid': [upload('endpoint: ¦s3.example.com'), upload('endpoint: ¦ftp://s3.example.com')],
   'seconds-invalid': [clusterText({ spec: 'rollout: { drain: { timeoutSeconds: ¦0 } }' }), clusterText({ spec: 'rollout: { conditionTimeoutSeconds: ¦86401 }' })],
-  'condition-invalid': ['Ready', 'delete', '"jsonpath=.status.phase=Running"', '"jsonpath={.a}{end}"'].map((state) =>
+  'condition-invalid': ['Ready', 'delete', '"jsonpath=.status.phase=Running"', '"jsonpath={.a}{end}"', '"jsonpath={.a}==b"', `"jsonpath={.a}='b'"`].map((state) =>
     clusterText({ spec: `rollout: { conditions: [{ resource: pods, for: ¦${state} }] }` }),
   ),
   'condition-object-invalid': ['resource: ¦--all', 'resource: pods, name: ¦a/b', 'resource: pods, selector: ¦"a;b"'].map((objects) =>

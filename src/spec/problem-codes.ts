@@ -244,9 +244,14 @@ export const problemCodes = {
   'dns-zone-taken': error('another server block of the Corefile has this zone', 'CoreDNS would not start, or not answer for services', 'remove it, or use extraPlugins'),
   'dns-replicas-invalid': form('is not a number of replicas', 'without CoreDNS, no name resolves', 'a whole number from 1 to 1000'),
   'dns-one-replica': warning('CoreDNS has one replica', 'no name resolves while it restarts or its node is down', 'write 2 or more'),
-  'dns-amount-invalid': form('is not an amount', 'Kubernetes rejects it, or CoreDNS cannot run with it', 'cores like 1, 0.5 or 100m; memory like 170Mi or 1Gi'),
+  'dns-amount-invalid': form('is not an amount', 'Kubernetes rejects it, or CoreDNS cannot run with it', 'cores like 1, 0.5 or 100m; memory as a whole number, like 170Mi or 1Gi'),
   'dns-request-over-limit': error('a request is above its limit', 'Kubernetes rejects it', 'raise the limit, or lower the request'),
   'dns-setting-unused': error('a setting of CoreDNS, which kubewright does not run', 'it would have no effect', 'remove it, or remove provider: none'),
+  'corefile-misplaced': warning(
+    'a part of the Corefile is under the wrong key',
+    'CoreDNS would ignore it, or not start',
+    'write plugins into extraPlugins, and server blocks into extraServers',
+  ),
   'corefile-invalid': form(
     'is not a part of a Corefile',
     'it would break the rest of the Corefile',
@@ -287,6 +292,7 @@ export const problemCodes = {
 
   'field-unknown': error('the configuration does not have this field', 'the program would ignore it, or not start', 'remove it'),
   'field-type': error('a field of a configuration has the wrong type', 'the program would not start', 'write a value of that type'),
+  'field-value-rejected': warning('the kubelet rejects the value of a setting', 'the kubelet would not start', 'write a value that the reference of KubeletConfiguration allows'),
   'field-surprising': warning(
     'a setting of the kubelet does more than its name says',
     'Kubernetes documents this effect, and many people do not expect it',
@@ -312,7 +318,11 @@ export const problemCodes = {
     'a whole number from 1 without quotes, or a percentage from 1% to 100%',
   ),
   'seconds-invalid': form('is not a time limit', 'every wait of a run must end', 'a whole number of seconds, at most 86400'),
-  'condition-invalid': form('is not the state of an object', 'kubewright compares each object with it', 'condition=Ready, or jsonpath={.status.phase}=Running'),
+  'condition-invalid': form(
+    'is not the state of an object',
+    'kubewright compares each object with it',
+    'condition=Ready, or jsonpath={.status.phase}=Running, with one = and no inner quotes',
+  ),
   'condition-object-invalid': form('does not name objects', 'kubewright passes it to kubectl get', 'a type like statefulsets, a name like db, or a selector like app=db'),
   'pool-unknown': error('a node has an unknown pool', 'the node would get no settings from it', 'write the name of a pool under spec.pools, or add the pool'),
 

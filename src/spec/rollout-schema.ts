@@ -14,6 +14,8 @@ const seconds = (least: number): z.ZodNumber => z.int().min(least, WRONG_SECONDS
 const part = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
 
 const STATE = /^(?:condition=[\w./-]+(?:=\w+)?|jsonpath=\{\.[ -z|~]+\}(?:=(?:\{\.[ -z|~]+\}|[ -z|~]+))?)$/;
+/** kubewright would compare with a value that has these characters, so the condition would never hold. */
+const STRAY_MARK = /\}=[="' ]/;
 const SELECTOR = /^[\w!][\w./=!(), -]*$/;
 
 const condition = z.strictObject({
@@ -23,7 +25,7 @@ const condition = z.strictObject({
   selector: part('condition-object-invalid', (text) => SELECTOR.test(text))
     .optional()
     .describe('only objects with these labels: app=db'),
-  for: part('condition-invalid', (text) => STATE.test(text)).describe(
+  for: part('condition-invalid', (text) => STATE.test(text) && !STRAY_MARK.test(text)).describe(
     'the state of each object, as for kubectl wait: condition=Ready, or jsonpath={.status.robustness}=healthy. The value may be a list like healthy|unknown, or another field: jsonpath={.status.readyReplicas}={.spec.replicas}',
   ),
 });

@@ -10,7 +10,15 @@ import { schemaAt } from './schema-walk.ts';
 import { shown } from './shown-value.ts';
 import { suggest } from './suggest.ts';
 
-const TYPE_WORDS: Readonly<Record<string, string>> = { object: 'a map', record: 'a map', array: 'a list', string: 'text', boolean: 'true or false', number: 'a number' };
+const TYPE_WORDS: Readonly<Record<string, string>> = {
+  object: 'a map',
+  record: 'a map',
+  array: 'a list',
+  string: 'text',
+  boolean: 'true or false',
+  number: 'a number',
+  int: 'a whole number',
+};
 
 /** All issues of the schema. If the schema rejects a key, it does not check the value below it, so this does. */
 export function issuesOf(refused: z.ZodError | undefined, raw: unknown): readonly z.core.$ZodIssue[] {
@@ -26,7 +34,10 @@ function issuesBelow({ path }: z.core.$ZodIssue, raw: unknown): readonly z.core.
 
 /** Turns issues of the schema into findings. `raw` is the tree that the schema checked. */
 export function schemaFindings(issues: readonly z.core.$ZodIssue[], raw: unknown): readonly SpecFinding[] {
-  return issues.flatMap((issue) => issueFindings(issue, raw));
+  const mistyped = new Set(issues.flatMap(({ code, path }) => (code === 'invalid_type' ? [JSON.stringify(path)] : [])));
+  // The schema also applies the length of a list to a text in its place.
+  const isConsequence = ({ code, path }: z.core.$ZodIssue): boolean => (code === 'too_big' || code === 'too_small') && mistyped.has(JSON.stringify(path));
+  return issues.flatMap((issue) => (isConsequence(issue) ? [] : issueFindings(issue, raw)));
 }
 
 function issueFindings(issue: z.core.$ZodIssue, raw: unknown): readonly SpecFinding[] {

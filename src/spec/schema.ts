@@ -103,7 +103,9 @@ const rollout = z.strictObject({
     .strictObject({
       maxUnavailable: maxUnavailable
         .default(1)
-        .describe('how many workers an upgrade may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible'),
+        .describe(
+          'how many workers an upgrade, a reboot or os update may make unavailable at the same time: a number or a percentage like 25%. Each batch takes them from different zones if possible',
+        ),
     })
     .prefault({}),
   ...workloadKeys,
@@ -120,7 +122,9 @@ const pool = z.strictObject({
     .strictObject({ config: configuration('fields of KubeletConfiguration for the nodes of the pool, with precedence over spec.kubelet.config'), dataDir: kubeletDataDir })
     .optional()
     .describe('the kubelets of the pool'),
-  maxUnavailable: maxUnavailable.optional().describe('the limit for the workers of the pool, instead of that of spec.rollout.workers. Pools are upgraded one after another'),
+  maxUnavailable: maxUnavailable
+    .optional()
+    .describe('the limit for the workers of the pool, instead of that of spec.rollout.workers. Such pools take their turns one after another'),
 });
 
 const node = z.strictObject({

@@ -67,5 +67,6 @@ it.each([
   ['network.podCidr', undefined, 'did you mean spec.network.podCIDR?'],
   ['exposeMetrics', undefined, 'did you mean spec.monitoring.exposeMetrics?'],
   ['constructor', undefined, 'to list the keys, run kubewright explain spec'],
+  ['kubelet.config.maxpods', undefined, 'did you mean maxPods?'],
   ['ssh.user', 'w-9', 'its nodes: cp-1, w-1'],
 ])('rejects %s for %s', (key, node, hint) => expect(explain(key, node)).rejects.toMatchObject({ code: 'usage', hint }));

@@ -2,7 +2,7 @@ import { keyJson } from '../../contract/key.ts';
 import type { KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { Classification } from '../../model/flag-table.ts';
+import type { Classification, ConfigurationKind } from '../../model/flag-table.ts';
 import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { FoundKey, KeySchema } from '../../spec/explain/find-key.ts';
 import { findKey, keysBelow, shownKey } from '../../spec/explain/find-key.ts';
@@ -10,6 +10,7 @@ import { layersOf, placesOf, valuesOf } from '../../spec/explain/key-values.ts';
 import type { ReadFile } from '../../spec/explain/key-values.ts';
 import { readDocument } from '../../spec/read-document.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
+import { suggest } from '../../spec/suggest.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { LoadedCluster } from './cluster-file.ts';
 import { readClusterFile } from './cluster-file.ts';
@@ -51,13 +52,14 @@ async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest):
   }
 }
 
-function valuesIn({ text, path, cluster }: LoadedCluster, key: FoundKey, name: string | undefined): Values {
+function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, name: string | undefined): Values {
   const document = readDocument(text, path);
   if (document.located === undefined) throw new AppError('internal', `${path} passed the checks, but cannot be read`);
   const read: ReadFile = { file: clusterFileSchema.parse(document.raw), located: document.located };
   const names = read.file.spec.nodes.map((node) => node.name);
   const node = cluster.nodes.find((each) => each.name === name);
   if (name !== undefined && node === undefined) throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
+  expectField(key, minor);
   const { shared } = placesOf(key);
   if (node?.role === 'worker' && shared?.[1] === 'controlPlane') return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
   // The whole list of nodes, or the whole file, is no value that helps anybody.
@@ -67,6 +69,17 @@ function valuesIn({ text, path, cluster }: LoadedCluster, key: FoundKey, name: s
   const others = name === undefined ? nodesWithOwnValue(key, read) : [];
   if (others.length > 0) return { values, notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`] };
   return { values, notes: values.length === 0 ? [NOT_SET] : [] };
+}
+
+/** The schema takes any name below `config`, so a misspelt field would look like one that the file does not set. */
+function expectField({ path, entry }: FoundKey, { minor, settings }: LoadedCluster['minor']): void {
+  const kind = configurationOf(String(path.at(-2)), String(path.at(-1)));
+  if (kind === undefined || entry === '') return;
+  const [field = ''] = entry.split('.');
+  if (Object.hasOwn(settings.fields[kind], field)) return;
+  const meant = suggest(field, Object.keys(settings.fields[kind]));
+  const hint = meant === undefined ? `look it up in the reference of ${kind}` : `did you mean ${meant}?`;
+  throw new AppError('usage', `${kind} of Kubernetes ${minor} has no field ${field}`, { hint });
 }
 
 function nodesWithOwnValue(key: FoundKey, read: ReadFile): readonly string[] {
@@ -95,6 +108,11 @@ function scopeNotes({ path, entry }: FoundKey): readonly string[] {
 function ruleOf(owner: string, map: string, entry: string): Classification | undefined {
   const component = controlPlaneComponents.find((each) => each === owner);
   if (component !== undefined && map === 'extraArgs') return classifyFlag(CONTROL_PLANE_PROGRAMS[component], entry);
+  const kind = configurationOf(owner, map);
+  return kind && classifyField(kind, entry);
+}
+
+function configurationOf(owner: string, map: string): ConfigurationKind | undefined {
   if (map !== 'config') return undefined;
-  return owner === 'kubelet' ? classifyField('KubeletConfiguration', entry) : owner === 'kubeProxy' ? classifyField('KubeProxyConfiguration', entry) : undefined;
+  return owner === 'kubelet' ? 'KubeletConfiguration' : owner === 'kubeProxy' ? 'KubeProxyConfiguration' : undefined;
 }

@@ -21,6 +21,7 @@ import { checkEndpoint } from './endpoint.ts';
 import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
 import { checkSystem } from './system.ts';
 import { checkKubeletSurprises } from './kubelet-surprises.ts';
+import { checkKubeletValues } from './kubelet-values.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -42,6 +43,7 @@ export const allChecks: readonly Check[] = [
   checkNodeAddresses,
   checkConfigurationFields,
   checkKubeletSurprises,
+  checkKubeletValues,
   checkCertSans,
   checkKubeProxy,
   checkEndpoint,

@@ -6,6 +6,7 @@ import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import type { Check, FileCheckContext } from './check.ts';
 import { inOthers, ofVersion } from './check.ts';
+import { isMap } from './kubelet-fields.ts';
 import type { PlacedFields } from './placed-settings.ts';
 import { placedFields } from './placed-settings.ts';
 
@@ -29,9 +30,18 @@ function oneField(path: readonly string[], value: unknown, placed: Fields): read
   if (type === undefined) return [unknownField(path, place, placed)];
   const misplaced = scopeFinding({ field, value }, place, placed);
   if (misplaced !== undefined) return [misplaced];
-  if (!TYPES[type].holds(value))
-    return [{ code: 'field-type', path: place, message: `${placed.kind} field ${field} is ${shown(value)}, not ${TYPES[type].words}`, fix: `write ${TYPES[type].words}` }];
+  if (!TYPES[type].holds(value)) return [{ code: 'field-type', path: place, ...typeWords(`${placed.kind} field ${field}`, value, type) }];
   return type === 'group' && isMap(value) ? fieldsUnder(value, path, placed) : [];
+}
+
+/** In a map, it names the entry that is wrong. */
+function typeWords(field: string, value: unknown, type: FieldType): Pick<SpecFinding, 'message' | 'fix'> {
+  const ofEntries = type === 'map of text' ? 'text' : type === 'map of booleans' ? 'boolean' : undefined;
+  const entry = ofEntries !== undefined && isMap(value) ? Object.entries(value).find(([, each]) => !TYPES[ofEntries].holds(each)) : undefined;
+  if (entry === undefined || ofEntries === undefined) return { message: `${field} is ${shown(value)}, not ${TYPES[type].words}`, fix: `write ${TYPES[type].words}` };
+  const [key, wrong] = entry;
+  const fix = ofEntries === 'text' && typeof wrong === 'number' ? `put it in quotes: "${wrong}"` : `write ${TYPES[ofEntries].words}`;
+  return { message: `${field} has ${shown(wrong)} for ${shown(key)}, not ${TYPES[ofEntries].words}`, fix };
 }
 
 /** A node may replace a setting of the cluster, because kubelets may have different settings. */
@@ -56,10 +66,6 @@ function unknownField(path: readonly string[], place: DocumentPath, { kind, cont
   const siblings = known.flatMap((name) => (name.startsWith(under) && !name.slice(under.length).includes('.') ? [name.slice(under.length)] : []));
   const meant = suggest(key, siblings);
   return meant === undefined ? { ...finding, message } : { ...finding, message: `${message}: did you mean ${meant}?`, fix: `write ${meant}` };
-}
-
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const isText = (value: unknown): boolean => typeof value === 'string';

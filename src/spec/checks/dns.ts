@@ -16,7 +16,7 @@ const at = (...path: DocumentPath): DocumentPath => ['spec', 'dns', ...path];
 export const checkDns: Check = ({ spec }) => {
   const [dns, services] = [spec?.dns ?? {}, spec?.network?.serviceCIDR ?? ''];
   const address = dns.address ?? (parseRange(services) && addressInRange(services, DNS_INDEX));
-  return [...addressFindings(dns, services), ...unused(dns), ...loops(dns, address), ...zones(dns), ...requestsOverLimits(dns), ...oneReplica(dns)];
+  return [...addressFindings(dns, services), ...unused(dns), ...loops(dns, address), ...zones(dns), ...misplaced(dns), ...requestsOverLimits(dns), ...oneReplica(dns)];
 };
 
 function addressFindings({ address }: Dns, services: string): readonly SpecFinding[] {
@@ -57,6 +57,22 @@ function zones({ domain = '', stubDomains = {}, extraServers = '' }: Dns): reado
     ...hiding.map((stub): SpecFinding => ({ code: 'dns-zone-taken', path: at('stubDomains', stub), message: `${stub} has the names of the cluster's services` })),
     ...twice.map((zone): SpecFinding => ({ code: 'dns-zone-taken', path: at('extraServers'), message: `the Corefile would have two server blocks for ${JSON.stringify(zone)}` })),
   ];
+}
+
+function misplaced({ extraPlugins = '', extraServers = '' }: Dns): readonly SpecFinding[] {
+  const code = 'corefile-misplaced';
+  const plugins = (parseCorefile(extraPlugins) ?? []).flatMap(({ words: [name = '', zone] }): readonly SpecFinding[] => {
+    const path = at('extraPlugins');
+    if (name === 'forward' && zone === '.')
+      return [{ code, path, message: 'the usual Corefile has "forward ." already, and the first one answers', fix: 'write the name servers into upstreams' }];
+    // No plugin has these characters in its name. A variable may stand for a plugin.
+    return /^[^{]*[.:]/.test(name) ? [{ code, path, message: `${JSON.stringify(name)} starts a server block, and extraPlugins takes only the lines inside one` }] : [];
+  });
+  // The zones of a block may continue on the next line after a comma.
+  const loose = (parseCorefile(extraServers) ?? []).filter(
+    ({ words, inner }) => inner.length === 0 && !/^(import$|\{)/.test(words[0] ?? '') && words.at(-1)?.endsWith(',') !== true,
+  );
+  return [...plugins, ...loose.map(({ words }): SpecFinding => ({ code, path: at('extraServers'), message: `${JSON.stringify(words[0])} is not a server block with plugins` }))];
 }
 
 function requestsOverLimits({ resources }: Dns): readonly SpecFinding[] {

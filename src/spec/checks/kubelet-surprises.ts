@@ -1,8 +1,8 @@
 import type { SpecFinding } from '../problem.ts';
 import type { Check } from './check.ts';
+import type { Fields } from './kubelet-fields.ts';
+import { merged } from './kubelet-fields.ts';
 import { placedFields } from './placed-settings.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** A field whose effect is larger than its name says. `effect` gets all settings of the kubelet, and returns nothing if they are harmless. */
 interface Surprise {
@@ -55,13 +55,6 @@ const SURPRISES: readonly Surprise[] = [
     fix: 'remove it if the nodes reach no registry',
   },
 ];
-
-const merged = (shared: Fields, own: Fields): Fields => ({
-  ...shared,
-  ...Object.fromEntries(Object.entries(own).map(([key, value]) => [key, isMap(value) && isMap(shared[key]) ? { ...shared[key], ...value } : value])),
-});
-
-const isMap = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Warns at the place that sets the field. */
 export const checkKubeletSurprises: Check = (file) => {
