@@ -72,9 +72,6 @@ function worker1(settings: string): Parts {
 }
 
 it.each([
-  ['rollout: { drain: { timeoutSeconds: 1.5 } }', ['timeoutSeconds is 1.5, not a whole number -> write a whole number']],
-  ['dns: { clusterDNS: 169.254.25.10 }', ['clusterDNS is "169.254.25.10", not a list -> write a list']],
-  ['kubelet: { config: { systemReserved: { cpu: 1 } } }', [expect.stringContaining('systemReserved has 1 for "cpu", not text -> put it in quotes: "1"')]],
   ['defaults: 2', []],
   ['defaults: [audit-log, encrypted-secrets]', []],
   ['defaults: [audit-log, encrypt-secrets]', [expect.stringMatching(/^defaults "encrypt-secrets" is not .* -> write encrypted-secrets$/)]],

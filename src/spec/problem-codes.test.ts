@@ -366,3 +366,12 @@ it('says for every code what, why and what to write', () => {
     for (const words of [meaning, why, fix]) expect(words, code).toMatch(/^\S.*[^.\s]$/);
   }
 });
+
+it.each([
+  [spec('rollout: { drain: { timeoutSeconds: 1.5 } }'), 'timeoutSeconds is 1.5, not a whole number -> write a whole number'],
+  [dns('clusterDNS: 169.254.25.10'), 'clusterDNS is "169.254.25.10", not a list -> write a list'],
+  [kubelet('systemReserved: { cpu: 1 }'), 'KubeletConfiguration field systemReserved has 1 for "cpu", not text -> put it in quotes: "1"'],
+])('reports a wrong type once, and names the right one (%#)', (text, words) => {
+  const result = loadCluster(text, 'cluster.yaml', loadOptions);
+  expect(result.ok ? [] : result.problems.map(({ message, fix }) => `${message} -> ${fix}`)).toEqual([words]);
+});

@@ -29,16 +29,13 @@ export function chooseNodes({ nodes }: Pick<Cluster, 'nodes'>, { names, pools, i
 
 const HOW = 'name nodes, or pools with --pool POOL, or use only --all';
 
-const digitsOf = (name: string): string => name.replaceAll(/\D/g, '');
+const plain = (name: string): string => name.toLowerCase().replaceAll(/[-_.]/g, '');
 
 function expectKnown(given: readonly string[], known: readonly string[], what: string, explain: (word: string) => string | undefined): void {
   const unknown = given.find((name) => !known.includes(name));
   if (unknown === undefined) return;
-  // A name with another number is another machine, and no correction.
-  const meant = suggest(
-    unknown,
-    known.filter((name) => digitsOf(name) === digitsOf(unknown)),
-  );
+  // Numbered names differ in few letters, so a similar one is another machine, and no correction.
+  const meant = /\d/.test(unknown) ? known.find((name) => plain(name) === plain(unknown)) : suggest(unknown, known);
   const others = known.length === 0 ? 'no node has a pool. Name the nodes' : `use one of ${nameRanges(known)}`;
   throw new AppError('usage', `the cluster file has no ${what} ${JSON.stringify(unknown)}`, {
     hint: explain(unknown) ?? (meant === undefined ? others : `did you mean ${meant}?`),

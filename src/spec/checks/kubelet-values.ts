@@ -3,8 +3,10 @@ import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import type { Check } from './check.ts';
+import { placedNodes } from './check.ts';
 import type { Fields } from './kubelet-fields.ts';
 import { isMap, merged } from './kubelet-fields.ts';
+import type { PlacedFields } from './placed-settings.ts';
 import { placedFields } from './placed-settings.ts';
 
 /** Words that follow the name of a field. */
@@ -113,14 +115,15 @@ const RULES = new Map<string, readonly Rule[]>([
 export const checkKubeletValues: Check = (file) => {
   const [shared, ...others] = placedFields(file).filter(({ kind }) => kind === 'KubeletConfiguration');
   if (shared === undefined) return [];
-  const ofNodes = others.filter(({ under }) => under[1] === 'nodes');
-  const findings = ofNodes.flatMap((own) => {
-    const config = merged(shared.fields, own.fields);
+  const findings = placedNodes(file).flatMap(({ index, node }) => {
+    const at = (list: string, key: string | number | undefined): readonly PlacedFields[] => others.filter(({ under }) => under[1] === list && under[2] === key);
+    const layers = [shared, ...at('pools', node.pool), ...at('nodes', index)];
+    const config = layers.reduce<Fields>((below, { fields }) => merged(below, fields), {});
     return Object.entries(config).flatMap(([field, value]): readonly SpecFinding[] => {
       const fault = RULES.get(field)
         ?.map((rule) => rule(value, config))
         .find((found) => found !== false);
-      const { under } = Object.hasOwn(own.fields, field) ? own : shared;
+      const { under } = layers.findLast(({ fields }) => Object.hasOwn(fields, field)) ?? shared;
       return fault === undefined ? [] : [{ code: 'field-value-rejected', path: [...under, field], message: `${field} ${fault.words}`, fix: fault.fix }];
     });
   });
