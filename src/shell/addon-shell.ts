@@ -20,7 +20,7 @@ const COLUMNS = [
   '{.metadata.name}',
   '{.metadata.uid}',
   '{.metadata.resourceVersion}',
-  String.raw`{.metadata.annotations.meta\.helm\.sh/release-name}`,
+  String.raw`{.metadata.annotations.meta\.helm\.sh/release-namespace}/{.metadata.annotations.meta\.helm\.sh/release-name}`,
   String.raw`{.metadata.annotations.helm\.sh/resource-policy}`,
   '{.status.readyReplicas}{.status.numberReady}',
   '{.spec.replicas}{.status.desiredNumberScheduled}',

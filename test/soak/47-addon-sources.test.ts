@@ -45,6 +45,25 @@ it('takes a release over only with --allow, and leaves it alone after a handover
   expect([flags(left), bench.kubectl('-n', 'theirs', 'get', 'deployment', 'theirs', '-o', 'jsonpath={.spec.replicas}')]).toEqual([[], '9']);
 });
 
+it('names the objects that a release loses by a takeover', async () => {
+  await bench.helm('install', 'rich', './shop', '-n', 'rich', '--create-namespace', '--set', 'maps={extra}');
+  expect(objects(await bench.apply(chart('rich')))).toContain('delete ConfigMap rich/extra');
+  expect((await bench.plan(chart('rich'))).work).toEqual([]);
+});
+
+it('deletes the Job of a hook that never finished, which Helm could not change', async () => {
+  const annotations = { 'helm.sh/hook': 'pre-install', 'helm.sh/hook-delete-policy': 'hook-succeeded' };
+  const spec = { template: { spec: { restartPolicy: 'Never', containers: [{ name: 'a', image: '{{ .Values.image }}' }] } } };
+  bench.write(chartFiles('stuck', [configMap('x'), { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'migrate', annotations }, spec }]));
+  const file = (image: string): object => chart('stuck', { chart: './stuck', timeoutSeconds: 1, values: { image } });
+  await bench.run(await bench.plan(file('wrong:1')));
+  const plan = await bench.plan(file('right:1'));
+  expect([objects(plan)[0], flags(plan)]).toEqual(['delete Job stuck/migrate', []]);
+  // No Job ends here, so this run fails too.
+  await bench.run(plan);
+  expect(bench.kubectl('-n', 'stuck', 'get', 'job', 'migrate', '-o', 'jsonpath={.spec.template.spec.containers[0].image}')).toBe('right:1');
+});
+
 describe('a chart from a server', () => {
   const credentials = { username: 'ops', password: { fromEnv: 'CHART_PASSWORD' } };
   const IMAGE = 'registry.example.com/web:1';

@@ -1,6 +1,7 @@
-import type { AddonRecord } from '../../facts/addons/addon-records.ts';
+import type { AddonAbout, AddonRecord } from '../../facts/addons/addon-records.ts';
 import { recordedRefs } from '../../facts/addons/addon-records.ts';
 import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import { releaseKey } from '../../facts/addons/live-addons.ts';
 import type { ListedObject } from '../../facts/addons/object-listing.ts';
 import { apiPathIn, isBuiltIn } from '../../model/api-kinds.ts';
 import { CRD, identityOf, objectWords } from '../../model/api-object.ts';
@@ -26,15 +27,22 @@ export interface Leavers {
   readonly kept: readonly ObjectRef[];
 }
 
-/** The recorded objects of an add-on that exist and that no add-on wants any more. `isWanted` takes the result of `identityOf`. */
-export function leaversOf(addon: string, record: AddonRecord | undefined, live: LiveAddons, isWanted: (identity: string) => boolean): Leavers {
-  if (record === undefined) return { doomed: [], kept: [] };
-  const isChart = record.about.type === 'chart';
-  const uids = new Set(record.objects.map(({ uid }) => uid));
-  const existing = [...new Set(recordedRefs(record).map(identityOf))].filter((identity) => !isWanted(identity)).flatMap((identity) => live.objects.get(identity) ?? []);
+export interface PlacedAddon extends Pick<AddonAbout, 'type' | 'namespace'> {
+  readonly name: string;
+}
+
+/** The objects of an add-on that no record lists, because somebody else has installed them with Helm. */
+export const inheritedBy = (addon: PlacedAddon, live: LiveAddons): readonly ObjectRef[] => (addon.type === 'chart' ? (live.inherited?.get(releaseKey(addon)) ?? []) : []);
+
+/** The objects of an add-on that exist and that no add-on wants any more. `isWanted` takes the result of `identityOf`. */
+export function leaversOf(addon: PlacedAddon, record: AddonRecord | undefined, live: LiveAddons, isWanted: (identity: string) => boolean): Leavers {
+  const isChart = addon.type === 'chart';
+  const uids = new Set(record?.objects.map(({ uid }) => uid));
+  const refs = [...(record === undefined ? [] : recordedRefs(record)), ...inheritedBy(addon, live)];
+  const existing = [...new Set(refs.map(identityOf))].filter((identity) => !isWanted(identity)).flatMap((identity) => live.objects.get(identity) ?? []);
   // An unfinished step has recorded no UIDs, but has left its marks. Helm deletes by name, so its marks always count.
   const isMarked = ({ ref, release, fields }: ListedObject): boolean =>
-    isChart ? release === addon : managerOf(addon) in fields && record.pending.some((each) => identityOf(each) === identityOf(ref));
+    isChart ? release === releaseKey(addon) : managerOf(addon.name) in fields && (record?.pending ?? []).some((each) => identityOf(each) === identityOf(ref));
   const goes = (object: ListedObject): boolean =>
     (isChart ? isMarked(object) : uids.has(object.uid) || isMarked(object)) && !object.isKept && !(object.ref.kind === 'Namespace' && LASTING_NAMESPACES.includes(object.ref.name));
   const doomed = existing.filter(goes).flatMap(({ ref, uid }) => {

@@ -11,7 +11,7 @@ import { judgeApply, kindsOfRendering, objectsOf } from './judge-apply.ts';
 import { judgeRemoval } from './judge-removal.ts';
 import type { Verdict } from './verdict.ts';
 import { plainVerdict } from './verdict.ts';
-import { ownerOf } from './whole-problems.ts';
+import { neededContainers, ownerOf } from './whole-problems.ts';
 
 export interface Evidence {
   readonly records: AddonRecords;
@@ -23,7 +23,8 @@ export interface Evidence {
 /** Decides about all entries, and about the add-ons that have left the file. The verdicts are in the order of their steps. Pure. */
 export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): readonly Verdict[] {
   const { records, live } = evidence;
-  const wanted = new Set(entries.flatMap((entry) => ownerOf(entry, entry.rendering).objects.map(identityOf)));
+  const owners = entries.map((entry) => ownerOf(entry, entry.rendering));
+  const wanted = new Set(owners.flatMap(({ objects }) => objects.map(identityOf)));
   const isWanted = (identity: string): boolean => wanted.has(identity);
   const changingKinds = new Set(entries.flatMap(({ rendering, state }) => (rendering === undefined || state === 'suspect' ? [] : kindsOfRendering(rendering))));
   const ordered = inOrderOfNeeds(entries.map((entry) => ({ ...entry, name: entry.inputs.entry.name, needs: needsOf(entry, entries) })));
@@ -46,7 +47,8 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
   const pinned = new Set(entries.flatMap(({ about }) => about.pinned));
   return [...applied, ...removed].map((verdict) => {
     const before = verdict.work.operation === 'forget' ? [] : (recordIn(records, verdict.work.name)?.about.pinned ?? []);
-    return { ...verdict, work: { ...verdict.work, released: before.filter((image) => !pinned.has(image)) } };
+    const problems = [...verdict.problems, ...neededContainers(verdict.work, owners, live)];
+    return { ...verdict, problems, work: { ...verdict.work, released: before.filter((image) => !pinned.has(image)) } };
   });
 }
 

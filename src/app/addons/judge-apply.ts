@@ -3,6 +3,7 @@ import type { AddonAbout } from '../../facts/addons/addon-records.ts';
 import { recordedRefs } from '../../facts/addons/addon-records.ts';
 import type { DryRun } from '../../facts/addons/dry-run.ts';
 import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import { releaseKey } from '../../facts/addons/live-addons.ts';
 import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import { below, identityOf, isWorkload, objectWords, refOf } from '../../model/api-object.ts';
@@ -10,9 +11,11 @@ import type { AddonInput, ApplyWork, Doomed } from '../../planners/entries/addon
 import { addonSlot, secretSlot } from '../../planners/entries/addon-work.ts';
 import type { AddonConsent } from '../consents/addon-consents.ts';
 import { secretsFile } from './addon-inputs.ts';
-import { deletionConsents, leaversOf, someWords } from './deletions.ts';
+import type { PlacedAddon } from './deletions.ts';
+import { deletionConsents, inheritedBy, leaversOf, someWords } from './deletions.ts';
 import type { ObjectVerdict } from './judge-object.ts';
 import { judgeObject } from './judge-object.ts';
+import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
 import { fieldId, hookEvents } from './render-chart.ts';
 import type { Rendering } from './rendering.ts';
 import { redactorOf } from './secret-redactor.ts';
@@ -79,37 +82,50 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   const judged = judgeObjects(rendered, context);
   const differs = ({ object, live, change, problem }: Judged): boolean => (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
   if (state === 'suspect' && !judged.some(differs)) return undefined;
-  const found = leaversOf(name, record, context.live, context.isWanted);
+  const found = leaversOf(inputs.entry, record, context.live, context.isWanted);
   // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
   const leavers = isNetwork && inputs.entry.type === 'manifests' ? { doomed: [], kept: [...found.doomed.map(({ object }) => object), ...found.kept] } : found;
-  const replaced = judged.flatMap((each) => replacementOf(each, context.live));
+  const replaced = judged.flatMap(({ object, live, change }) => (change?.change === 'replace' ? doomedOf(object, live, context.live) : []));
   const takeOver = takeOverConsents(rendered, judged);
-  const objects: readonly ObjectChangeJson[] = [...judged.flatMap(({ change }) => change ?? []), ...leavingChanges(leavers)];
-  const work = { ...workOf(rendered, judged, context), replaced, pruned: leavers.doomed };
-  const isUpgrade = release?.wasDeployed === true;
-  const regenerated = isUpgrade ? rendering.random.map(({ object, path }) => `${objectWords(object)} ${path}`) : [];
+  const oldHooks = blockingHooks(rendered, context);
+  const objects: readonly ObjectChangeJson[] = [...leavingChanges({ doomed: oldHooks, kept: [] }), ...judged.flatMap(({ change }) => change ?? []), ...leavingChanges(leavers)];
+  const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
+  const regenerated = release?.wasDeployed === true ? rendering.random.map(({ object, path }) => `${objectWords(object)} ${path}`) : [];
   const replace: readonly AddonConsent[] =
     replaced.length === 0
       ? []
       : [{ code: 'replace', addon: name, why: `fields that cannot change differ, so these are deleted and made again: ${someWords(replaced.map(({ object }) => object))}` }];
   return {
     work,
-    change: { name, operation: work.operation, why, objects, regenerated, hooks: hookWords(rendering, isUpgrade ? /-upgrade$/ : /-install$/), notes: [] },
+    change: { name, operation: work.operation, why, objects, regenerated, hooks: hookWords(rendering, nextEvents(rendered)), notes: [] },
     consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed])],
     problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
     given: givenOf(rendered),
   };
 }
 
-function replacementOf({ object, live, change }: Judged, { kinds }: LiveAddons): readonly Doomed[] {
+function doomedOf(object: ApiObject, live: ApiObject | undefined, { kinds }: LiveAddons): readonly Doomed[] {
   const [path, uid] = [apiPathIn(kinds, refOf(object)), live?.metadata.uid];
-  return change?.change === 'replace' && path !== undefined && uid !== undefined ? [{ object: refOf(object), path, uid }] : [];
+  return path !== undefined && uid !== undefined ? [{ object: refOf(object), path, uid }] : [];
+}
+
+/** Hooks have no mark of their release. They count as its own only if it exists, or if a step has begun it. */
+function blockingHooks(rendered: Rendered, { dryRuns, live }: ApplyContext): readonly Doomed[] {
+  if (rendered.release === undefined && rendered.record === undefined) return [];
+  return lingeringHooks(rendered).flatMap((hook) => {
+    const run = dryRuns.get(identityOf(refOf(hook)));
+    return run !== undefined && blocksHook(run) ? doomedOf(hook, run.live, live) : [];
+  });
+}
+
+function isMarkedFor(addon: PlacedAddon, { metadata: { annotations = {} } }: ApiObject): boolean {
+  return releaseKey({ namespace: annotations['meta.helm.sh/release-namespace'] ?? '', name: annotations['meta.helm.sh/release-name'] ?? '' }) === releaseKey(addon);
 }
 
 /** Several add-ons and people use a namespace, and kubewright itself creates that of an entry. */
 function takeOverConsents({ inputs: { entry }, record, release }: Rendered, judged: readonly Judged[]): readonly AddonConsent[] {
   const own = new Set((record === undefined ? [] : recordedRefs(record)).map(identityOf));
-  const isOfRelease = (live: ApiObject): boolean => release !== undefined && live.metadata.annotations?.['meta.helm.sh/release-name'] === entry.name;
+  const isOfRelease = (live: ApiObject): boolean => release !== undefined && isMarkedFor(entry, live);
   const foreign = judged
     .filter(({ object, live }) => live !== undefined && object.kind !== 'Namespace' && !isOfRelease(live) && !own.has(identityOf(refOf(object))))
     .map(({ object }) => refOf(object));
@@ -124,9 +140,8 @@ function takeOverConsents({ inputs: { entry }, record, release }: Rendered, judg
 function workOf({ inputs, record, release, rendering, state }: Rendered, judged: readonly Judged[], context: ApplyContext): Omit<ApplyWork, 'replaced' | 'pruned'> {
   const { entry, digest } = inputs;
   const { about, needs, isEarly } = context;
-  const pending = new Map([...(record?.pending ?? []), ...objectsOf(rendering).map(refOf)].map((ref) => [identityOf(ref), ref]));
-  const isStranger = ({ object, live }: Judged): boolean =>
-    rendering.others.includes(object) && (object.kind === 'Namespace' || (live !== undefined && live.metadata.annotations?.['meta.helm.sh/release-name'] !== entry.name));
+  const pending = new Map([...(record?.pending ?? []), ...inheritedBy(entry, context.live), ...objectsOf(rendering).map(refOf)].map((ref) => [identityOf(ref), ref]));
+  const isStranger = ({ object, live }: Judged): boolean => rendering.others.includes(object) && (object.kind === 'Namespace' || (live !== undefined && !isMarkedFor(entry, live)));
   // kubectl cannot wait for workloads whose pods are replaced by hand.
   const rolls = (object: ApiObject): boolean => isWorkload(object) && below(object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
   return {

@@ -22,7 +22,21 @@ export interface ObjectVerdict {
 }
 
 /** The words of the API server for fields that cannot change. */
-const IMMUTABLE = /immutable|cannot change roleRef|may not change once set|updates to \w+( spec)? (for fields other than .* )?are forbidden|pod updates may not change/i;
+const IMMUTABLE =
+  /immutable|cannot change roleRef|may not change once set|may not be changed in an update|updates to \w+( spec)? (for fields other than .* )?are forbidden|pod updates may not change/i;
+
+/** Whether only a new object can have these fields. An object that is wrong in other ways too could be deleted, but not made again. */
+export function isImmutable(result: DryRun['result']): boolean {
+  if ('object' in result) return false;
+  // The API server forbids some further changes only to objects that exist.
+  if (result.causes.length > 0)
+    return result.causes.some((cause) => IMMUTABLE.test(unquoted(cause))) && result.causes.every((cause) => IMMUTABLE.test(unquoted(cause)) || cause.startsWith('Forbidden'));
+  return IMMUTABLE.test(unquoted(result.message));
+}
+
+/** Names and values may contain any word. */
+const unquoted = (text: string): string => text.replaceAll(/"(?:[^"\\]|\\.)*"/g, '""');
+
 /** Its namespace, its account or a webhook may come only with this run. */
 const NOT_YET = /namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|no (Priority|Runtime)Class|violates PodSecurity/;
 
@@ -38,7 +52,7 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
   const message = context.redact(
     isSecret(object) || context.isHidden('') ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)') : result.message,
   );
-  if (live !== undefined && IMMUTABLE.test(result.message)) {
+  if (live !== undefined && isImmutable(result)) {
     const fields = changedFields(fieldsIn(live), fieldsIn(withPlainData(object))).filter(({ to }) => to !== undefined);
     return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
   }
@@ -56,7 +70,9 @@ function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts:
   };
 }
 
-function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
   const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redact(`${from} ${to}`) !== `${from} ${to}`;
-  return shownFields(fields, (field) => (isSecret(object) && field.path.startsWith('data')) || isHidden(field.path) || quotesSecret(field));
+  // Random fields are usually passwords and keys.
+  const isSecretField = (path: string): boolean => (isSecret(object) && /^(data|stringData)/.test(path)) || isHidden(path) || isRandom(path);
+  return shownFields(fields, (field) => isSecretField(field.path) || quotesSecret(field));
 }

@@ -5,7 +5,7 @@ import { identityOf } from '../../model/api-object.ts';
 import { judgeRemoval } from './judge-removal.ts';
 
 const ref = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data' };
-const claim = { ref, uid: 'u1', resourceVersion: '1', release: 'shop', isKept: true, pods: { ready: 0, wanted: 0 }, fields: {} };
+const claim = { ref, uid: 'u1', resourceVersion: '1', release: 'shop/shop', isKept: true, pods: { ready: 0, wanted: 0 }, fields: {} };
 const live = { ...NOTHING_LIVE, objects: new Map([[identityOf(ref), claim]]) };
 
 const problemsWith = (outlasting: readonly string[]) =>

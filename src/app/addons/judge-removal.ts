@@ -3,7 +3,7 @@ import type { LiveAddons } from '../../facts/addons/live-addons.ts';
 import { isBuiltIn } from '../../model/api-kinds.ts';
 import { CRD, identityOf } from '../../model/api-object.ts';
 import { count } from '../../util/count.ts';
-import { deletionConsents, leaversOf, someWords } from './deletions.ts';
+import { deletionConsents, inheritedBy, leaversOf, someWords } from './deletions.ts';
 import type { Verdict } from './verdict.ts';
 import { leavingChanges, plainVerdict } from './verdict.ts';
 
@@ -17,15 +17,17 @@ export interface RemovalContext {
 
 /** For an add-on that has left the cluster file. */
 export function judgeRemoval(name: string, record: AddonRecord, { live, isWanted, needs }: RemovalContext): Verdict {
-  const { about, digest, pending } = record;
+  const { about, digest } = record;
   const base = { name, about, digest, needs, released: [] };
   if (about.isBootstrapOnly) return plainVerdict({ ...base, operation: 'forget' }, `${WHY}, and other software owns it`);
-  const leavers = leaversOf(name, record, live, isWanted);
+  const addon = { ...about, name };
+  const leavers = leaversOf(addon, record, live, isWanted);
   const { doomed } = leavers;
   // A chart with hooks for its removal needs its resources until they have run.
   const isOrdered = about.type === 'chart' && about.deleteHooks.length === 0;
   const beforeHelm = isOrdered ? doomed.filter(({ object }) => !isBuiltIn(object)).length : 0;
   const crds = isOrdered ? doomed.filter(({ object }) => object.kind === CRD).map(({ object }) => object.name) : [];
+  const pending = [...record.pending, ...inheritedBy(addon, live)];
   const plain = plainVerdict({ ...base, operation: 'remove', pending, doomed, beforeHelm, crds }, WHY);
   const hooks = about.deleteHooks.length === 0 ? '' : ` Helm runs its hooks, which may destroy data: ${about.deleteHooks.join(', ')}`;
   return {

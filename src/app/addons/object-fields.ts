@@ -1,7 +1,7 @@
 import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
 import { dottedPath } from '../../model/addon-entry.ts';
 import type { ApiObject } from '../../model/api-object.ts';
-import { below, isMap, itemsOf } from '../../model/api-object.ts';
+import { below, isMap, itemsOf, textOf } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 
 /** Values as JSON, by their paths. */
@@ -54,8 +54,9 @@ export const isSecret = ({ apiVersion, kind }: Pick<ApiObject, 'apiVersion' | 'k
 /** A Secret as the API server stores it. It never removes an entry that was applied as `stringData`. */
 export function withPlainData(object: ApiObject): ApiObject {
   const { stringData, ...rest } = object;
-  if (!isSecret(object) || !isMap(stringData) || !Object.values(stringData).every((value) => typeof value === 'string')) return object;
-  const encoded = Object.entries(stringData).map(([key, value]) => [key, Buffer.from(String(value)).toString('base64')] as const);
+  if (!isSecret(object) || !isMap(stringData) || !Object.values(stringData).every((value) => typeof value === 'string' || value === null)) return object;
+  // Templates leave a key without a value if they have nothing for it.
+  const encoded = Object.entries(stringData).map(([key, value]) => [key, Buffer.from(textOf(value)).toString('base64')] as const);
   return {
     ...rest,
     apiVersion: object.apiVersion,

@@ -53,15 +53,15 @@ export interface AddonPlan {
 }
 
 /**
- * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, and a second one if some add-on has to be rendered. Throws
- * `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
+ * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if some add-on has to be rendered, and two
+ * more for a takeover. Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const { entries, records, host, workshop, bundle, kubernetes } = request;
   const { signal } = workshop;
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
-    host === undefined ? NOTHING_LIVE : readLive(host, records, signal),
+    host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
     Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
   ]);
   const standings = inputs.map((each) => standingOf(each, recordIn(records, each.entry.name), live));
@@ -111,10 +111,9 @@ async function checkUpgrade(version: string, standings: readonly Standing[], liv
 
 function problemsOf(prepared: readonly Prepared[], live: LiveAddons, request: AddonRequest): readonly string[] {
   const owners = prepared.map((each) => ownerOf(each, each.rendering));
-  const isOfRelease = (identity: string, release: string): boolean => live.objects.get(identity)?.release === release && live.objects.get(identity)?.isKept === false;
   return [
     ...sharedObjects([...request.builtIn, ...owners]),
-    ...objectsLeavingCharts(Object.entries(request.records), owners, isOfRelease),
+    ...objectsLeavingCharts(request.entries, request.records, owners, live),
     ...prepared.flatMap(movedEntry),
     ...(request.bundle === undefined ? [] : prepared.flatMap((each) => offlineProblems(each, request))),
   ];

@@ -1,11 +1,19 @@
-import { recordedRefs } from '../../facts/addons/addon-records.ts';
+import type { AddonRecords } from '../../facts/addons/addon-records.ts';
+import { recordedRefs, recordIn } from '../../facts/addons/addon-records.ts';
+import type { LiveAddons } from '../../facts/addons/live-addons.ts';
+import { releaseKey } from '../../facts/addons/live-addons.ts';
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { isBuiltIn, kindName } from '../../model/api-kinds.ts';
-import { identityOf, objectWords, refOf } from '../../model/api-object.ts';
+import { CRD, groupOf, identityOf, objectWords, refOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
+import type { AddonWork } from '../../planners/entries/addon-work.ts';
+import type { PlacedAddon } from './deletions.ts';
+import { inheritedBy } from './deletions.ts';
 import { objectsOf } from './judge-apply.ts';
 import type { Rendering } from './rendering.ts';
 import type { Standing } from './standing.ts';
+
+const KEEP_IT = 'Give it the annotation helm.sh/resource-policy: keep first';
 
 export interface Owner {
   readonly name: string;
@@ -55,18 +63,30 @@ export function movedEntry({ inputs: { entry }, record }: Standing): readonly st
 }
 
 /** Helm deletes an object that leaves its chart, also if another add-on has taken it meanwhile. */
-export function objectsLeavingCharts(
-  records: readonly (readonly [string, Standing['record']])[],
-  owners: readonly Owner[],
-  isOfRelease: (identity: string, release: string) => boolean,
-): readonly string[] {
+export function objectsLeavingCharts(entries: readonly PlacedAddon[], records: AddonRecords, owners: readonly Owner[], live: LiveAddons): readonly string[] {
   const ownerBy = new Map(owners.flatMap(({ name, objects }) => objects.map((ref) => [identityOf(ref), name] as const)));
-  return records.flatMap(([name, record]) =>
-    (record?.about.type === 'chart' && !record.about.isBootstrapOnly ? record.objects : []).flatMap(({ ref }) => {
-      const next = ownerBy.get(identityOf(ref)) ?? name;
-      return next === name || !isOfRelease(identityOf(ref), name)
+  const addons = new Map([...Object.entries(records).map(([name, { about }]) => ({ ...about, name })), ...entries].map((addon) => [addon.name, addon]));
+  return [...addons.values()].flatMap((addon) => {
+    const record = recordIn(records, addon.name);
+    const recorded = record?.about.type === 'chart' && !record.about.isBootstrapOnly ? record.objects.map(({ ref }) => ref) : [];
+    return [...new Set([...recorded, ...inheritedBy(addon, live)].map(identityOf))].flatMap((identity) => {
+      const [object, next = addon.name] = [live.objects.get(identity), ownerBy.get(identity)];
+      return next === addon.name || object?.release !== releaseKey(addon) || object.isKept
         ? []
-        : [`${objectWords(ref)} moves from the chart ${name} to ${next}, and Helm would delete it. Give it the annotation helm.sh/resource-policy: keep first`];
-    }),
-  );
+        : [`${objectWords(object.ref)} moves from the chart ${addon.name} to ${next}, and Helm would delete it. ${KEEP_IT}`];
+    });
+  });
+}
+
+/** A namespace or a CRD takes its contents along. `--allow` is no way out, because the cluster would then differ from the file. */
+export function neededContainers(work: AddonWork, owners: readonly Owner[], { kinds }: LiveAddons): readonly string[] {
+  const doomed = 'doomed' in work ? work.doomed : 'pruned' in work ? work.pruned : [];
+  const crdOf = (ref: ObjectRef): string => `${kinds.find((each) => each.kind === ref.kind && groupOf(each) === groupOf(ref))?.plural ?? ''}.${groupOf(ref)}`;
+  const holds = ({ kind, name }: ObjectRef, ref: ObjectRef): boolean => (kind === CRD ? crdOf(ref) : ref.namespace) === name;
+  return doomed
+    .filter(({ object }) => isBuiltIn(object) && (object.kind === CRD || object.kind === 'Namespace'))
+    .flatMap(({ object }) => {
+      const users = owners.filter(({ objects }) => objects.some((ref) => holds(object, ref))).map(({ name }) => name);
+      return users.length === 0 ? [] : [`${work.name}: ${objectWords(object)} would be deleted with objects that the cluster file has in ${users.join(', ')}. ${KEEP_IT}`];
+    });
 }

@@ -13,12 +13,19 @@ export interface DryRunRequest {
   readonly object: ApiObject;
 }
 
+interface Rejection {
+  readonly code: number;
+  readonly message: string;
+  /** One text for each field that fails the validation, such as `Invalid value: 0: must be positive`. */
+  readonly causes: readonly string[];
+}
+
 /** The API server's answers for one object. */
 export interface DryRun {
   /** Undefined if it does not exist. */
   readonly live: ApiObject | undefined;
   /** The object after the apply, or why the API server rejects that. */
-  readonly result: { readonly object: ApiObject } | { readonly code: number; readonly message: string };
+  readonly result: { readonly object: ApiObject } | Rejection;
   /** Fields that other managers own and that the apply would change, with the API server's own paths. */
   readonly conflicts: readonly { readonly field: string; readonly manager: string }[];
 }
@@ -67,7 +74,7 @@ export function parseDryRuns(answer: string, count: number): readonly DryRun[] {
     if (!isObject(now.body) && now.code !== NOT_FOUND) throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
     return {
       live: isObject(now.body) ? now.body : undefined,
-      result: isObject(made.body) ? { object: made.body } : { code: made.code, message: messageOf(made) },
+      result: isObject(made.body) ? { object: made.body } : { code: made.code, message: messageOf(made), causes: causesIn(made).map((cause) => textOf(below(cause, 'message'))) },
       conflicts: conflictsIn(tried),
     };
   });
@@ -88,8 +95,10 @@ function answersIn(packed = ''): readonly Answer[] {
 const isObject = (body: unknown): body is ApiObject => below(body, 'kind') !== 'Status' && typeof below(body, 'metadata', 'name') === 'string';
 const messageOf = ({ code, body }: Answer): string => textOf(below(body, 'message')) || `status ${code}`;
 
-function conflictsIn({ body }: Answer): DryRun['conflicts'] {
-  return itemsOf(below(body, 'details', 'causes'))
+const causesIn = ({ body }: Answer): readonly unknown[] => itemsOf(below(body, 'details', 'causes'));
+
+function conflictsIn(answer: Answer): DryRun['conflicts'] {
+  return causesIn(answer)
     .filter((cause) => below(cause, 'reason') === 'FieldManagerConflict')
     .map((cause) => ({ field: textOf(below(cause, 'field')), manager: /"([^"]*)"/.exec(textOf(below(cause, 'message')))?.[1] ?? 'another manager' }));
 }

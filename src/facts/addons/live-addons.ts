@@ -31,10 +31,20 @@ export interface LiveAddons {
   readonly objects: ReadonlyMap<string, ListedObject>;
   /** All releases, by `namespace/name`. */
   readonly releases: ReadonlyMap<string, ReleaseFact>;
+  /** The objects in revisions that somebody else has made, by `namespace/name` of the release. Absent unless a plan has read them. */
+  readonly inherited?: ReadonlyMap<string, readonly ObjectRef[]>;
   readonly kinds: readonly ApiKind[];
   /** Images of all pods. Empty unless asked for. */
   readonly images: readonly string[];
 }
+
+/** A release of Helm. Other namespaces may have releases of the same name. */
+export interface ReleaseName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export const releaseKey = ({ namespace, name }: ReleaseName): string => `${namespace}/${name}`;
 
 export const NOTHING_LIVE: LiveAddons = { objects: new Map(), releases: new Map(), kinds: [], images: [] };
 
@@ -54,11 +64,17 @@ function listingShell(refs: readonly ObjectRef[]): string {
 [ -s "$d/complaints" ] && ! grep -vE 'no matches for kind|^ensure CRDs|^Warning:|^[EW][0-9]{4} ' "$d/complaints" >&2`;
 }
 
+interface Extras {
+  readonly withImages?: boolean;
+  /** Objects to list besides those of the records. */
+  readonly more?: readonly ObjectRef[];
+}
+
 /** One script for all add-ons. It changes nothing. */
-export function liveAddonsScript(records: AddonRecords, { withImages = false } = {}): string {
+export function liveAddonsScript(records: AddonRecords, { withImages = false, more = [] }: Extras = {}): string {
   const images = kubectl(TIMEOUT, 'get', 'pods', '-A', '-o', String.raw`jsonpath={range .items[*].spec['containers','initContainers'][*]}{.image}{"\n"}{end}`);
   const sections = [
-    { name: 'objects', shell: listingShell(Object.values(records).flatMap(recordedRefs)) },
+    { name: 'objects', shell: listingShell([...Object.values(records).flatMap(recordedRefs), ...more]) },
     { name: 'releases', shell: apiAs(METADATA, '/api/v1/secrets?labelSelector=owner%3Dhelm') },
     { name: 'core', shell: apiAs(DISCOVERY, '/api') },
     { name: 'groups', shell: apiAs(DISCOVERY, '/apis') },

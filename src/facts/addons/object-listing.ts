@@ -6,7 +6,7 @@ export interface ListedObject {
   readonly ref: ObjectRef;
   readonly uid: string;
   readonly resourceVersion: string;
-  /** The release of Helm that it belongs to. Empty if there is none. */
+  /** The release of Helm that it belongs to, as `namespace/name`. Empty if there is none. */
   readonly release: string;
   /** It has `helm.sh/resource-policy: keep`. */
   readonly isKept: boolean;
@@ -24,7 +24,7 @@ export function parseListing(text: string): readonly ListedObject[] {
     const fields = managers.filter((each) => each.includes('=')).map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
     const ref = { apiVersion, kind, name, ...(namespace !== '' && { namespace }) };
     const pods = { ready: Number(ready) || 0, wanted: Number(wanted) || 0 };
-    return [{ ref, uid, resourceVersion, release, isKept: policy === 'keep', pods, fields: Object.fromEntries(fields) }];
+    return [{ ref, uid, resourceVersion, release: release === '/' ? '' : release, isKept: policy === 'keep', pods, fields: Object.fromEntries(fields) }];
   });
 }
 

@@ -31,6 +31,11 @@ export function readyActions({ name: addon, entry, workloads }: ApplyWork): read
   return entry.waits && workloads.length > 0 ? [{ kind: 'addon-ready', addon, namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds, workloads }] : [];
 }
 
+/** A network plugin gets the label without asking. Its manifests often name their own namespaces, and `default` must then keep its Pod Security level. */
+function needsPrivileges({ entry: { isPrivileged, isNetwork, namespace }, pending }: ApplyWork): boolean {
+  return isPrivileged && (!isNetwork || namespace !== 'default' || pending.some((ref) => ref.namespace === namespace));
+}
+
 function application(work: ApplyWork): readonly Action[] {
   const { name: addon, entry, about, pending, first, forces, isEarly } = work;
   const place = { namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds };
@@ -40,7 +45,7 @@ function application(work: ApplyWork): readonly Action[] {
   // The pods of a network plugin may need nodes that have not joined yet.
   const manifests = [...(work.hasOthers ? [apply('objects', [])] : []), ...(isEarly ? [] : readyActions(work))];
   return [
-    { kind: 'addon-begun', addon, about, pending, namespace: entry.isPrivileged ? 'privileged' : 'plain' },
+    { kind: 'addon-begun', addon, about, pending, namespace: needsPrivileges(work) ? 'privileged' : 'plain' },
     ...work.replaced.map((doomed) => absent(doomed, false)),
     ...(first.length === 0 ? [] : [apply('first', crds)]),
     ...(entry.type === 'chart' ? [release(work)] : manifests),
