@@ -24,6 +24,7 @@ const COLUMNS = [
   String.raw`{.metadata.annotations.helm\.sh/resource-policy}`,
   '{.status.readyReplicas}{.status.numberReady}',
   '{.spec.replicas}{.status.desiredNumberScheduled}',
+  '{.spec.persistentVolumeClaimRetentionPolicy.whenDeleted}',
   String.raw`{range .metadata.managedFields[?(@.operation=="Apply")]}{.manager}={.fieldsV1}{"\t"}{end}`,
 ];
 

@@ -66,9 +66,10 @@ export function someWords(refs: readonly ObjectRef[]): string {
 }
 
 /** Deletions that destroy more than the object itself. */
-export function deletionConsents(addon: string, doomed: readonly Doomed[]): readonly AddonConsent[] {
+export function deletionConsents(addon: string, doomed: readonly Doomed[], live: LiveAddons): readonly AddonConsent[] {
+  const lostKind = (ref: ObjectRef): string => (live.objects.get(identityOf(ref))?.deletesClaims === true ? 'PersistentVolumeClaim' : ref.kind);
   return DESTRUCTIVE.flatMap(({ code, kinds, loss }) => {
-    const refs = doomed.map(({ object }) => object).filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === ref.kind));
+    const refs = doomed.map(({ object }) => object).filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === lostKind(ref)));
     return refs.length === 0 ? [] : [{ code, addon, why: `these are deleted ${loss}: ${someWords(refs)}` }];
   });
 }

@@ -6,6 +6,7 @@ import type { DryRun } from '../../facts/addons/dry-run.ts';
 import type { LiveAddons, ReleaseFact } from '../../facts/addons/live-addons.ts';
 import { NOTHING_LIVE } from '../../facts/addons/live-addons.ts';
 import type { ListedObject } from '../../facts/addons/object-listing.ts';
+import { parseListing } from '../../facts/addons/object-listing.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { stableKinds } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
@@ -168,6 +169,16 @@ describe('a replacement', () => {
     expect(objects[0]?.fields).toContainEqual({ path: 'data.password', to: '(hidden)' });
     expect(JSON.stringify(objects)).not.toContain('hunter2');
     expect(withPlainData(secret)['data']).toEqual({ password: 'aHVudGVyMg==', token: '' });
+  });
+
+  it.each([
+    ['Delete', ['replace', 'delete-claims']],
+    ['Retain', ['replace']],
+  ])('of a StatefulSet with the policy %s for its claims needs %j', (policy, flags) => {
+    const set = inShop('apps/v1', 'StatefulSet', 'db');
+    const usual = situation(set, rejected(CANNOT_CHANGE));
+    const objects = byIdentity(...parseListing(`apps/v1\tStatefulSet\tshop\tdb\tu1\t1\tshop/shop\t\t1\t1\t${policy}\thelm={}\t\n`));
+    expect(judge({ others: [set] }, { ...usual, live: { ...usual.live, objects } }).flags).toEqual(flags);
   });
 
   it('hides random values', () => {

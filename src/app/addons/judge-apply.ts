@@ -98,7 +98,7 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   return {
     work,
     change: { name, operation: work.operation, why, objects, regenerated, hooks: hookWords(rendering, nextEvents(rendered)), notes: [] },
-    consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed])],
+    consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed], context.live)],
     problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
     given: givenOf(rendered),
   };

@@ -35,7 +35,7 @@ export function judgeRemoval(name: string, record: AddonRecord, { live, isWanted
     change: { ...plain.change, objects: leavingChanges(leavers), hooks: about.deleteHooks },
     consents: [
       { code: 'remove-addon', addon: name, why: `${WHY}, so apply deletes ${count(doomed.length, 'object')}${hooks === '' ? '' : `.${hooks}`}` },
-      ...deletionConsents(name, doomed),
+      ...deletionConsents(name, doomed, live),
     ],
     problems: about.isNetwork ? [`${name} is the network plugin, and a running cluster keeps its plugin. Put it back into the cluster file`] : deletedAnyway(name, record, live),
   };

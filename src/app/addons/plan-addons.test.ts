@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { NOTHING_LIVE } from '../../facts/addons/live-addons.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
@@ -127,7 +128,7 @@ it('CRDs, namespaces and claims each need their own --allow', () => {
     ['v1', 'PersistentVolumeClaim'],
     ['v1', 'Secret'],
   ].map(([apiVersion = '', kind = '']) => ({ object: { apiVersion, kind, name: 'one' }, path: '', uid: '' }));
-  const needed = deletionConsents('shop', doomed);
+  const needed = deletionConsents('shop', doomed, NOTHING_LIVE);
   expect(checkAddonConsents(needed, PREVIEW, () => undefined)).toEqual(['--allow delete-crds=shop', '--allow delete-namespaces=shop', '--allow delete-claims=shop']);
   const run = (allowed: readonly { readonly code: string; readonly node?: string }[]) => () => checkAddonConsents(needed, { kind: 'run', consents: { allowed } }, () => undefined);
   expect(run(needed.map(({ code }) => ({ code })))).toThrow('nothing was changed');

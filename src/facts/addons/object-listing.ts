@@ -10,6 +10,8 @@ export interface ListedObject {
   readonly release: string;
   /** It has `helm.sh/resource-policy: keep`. */
   readonly isKept: boolean;
+  /** A StatefulSet whose volume claims are deleted with it. */
+  readonly deletesClaims?: boolean;
   /** Only meaningful for workloads. */
   readonly pods: { readonly ready: number; readonly wanted: number };
   /** The fields that each manager has applied and still owns, as JSON. */
@@ -19,13 +21,23 @@ export interface ListedObject {
 /** Also reads the lines of `refLines`, which have only the first four columns. */
 export function parseListing(text: string): readonly ListedObject[] {
   return linesOf(text).flatMap((line) => {
-    const [apiVersion = '', kind = '', namespace = '', name = '', uid = '', resourceVersion = '', release = '', policy, ready, wanted, ...managers] = line.split('\t');
+    const [apiVersion = '', kind = '', namespace = '', name = '', ...state] = line.split('\t');
     if (name === '' || !/^[\w./-]+$/.test(apiVersion) || !/^\w+$/.test(kind)) return [];
-    const fields = managers.filter((each) => each.includes('=')).map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
-    const ref = { apiVersion, kind, name, ...(namespace !== '' && { namespace }) };
-    const pods = { ready: Number(ready) || 0, wanted: Number(wanted) || 0 };
-    return [{ ref, uid, resourceVersion, release: release === '/' ? '' : release, isKept: policy === 'keep', pods, fields: Object.fromEntries(fields) }];
+    return [{ ref: { apiVersion, kind, name, ...(namespace !== '' && { namespace }) }, ...stateOf(state) }];
   });
+}
+
+function stateOf([uid = '', resourceVersion = '', release = '', policy, ready, wanted, claims, ...managers]: readonly string[]): Omit<ListedObject, 'ref'> {
+  const fields = managers.filter((each) => each.includes('=')).map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
+  return {
+    uid,
+    resourceVersion,
+    release: release === '/' ? '' : release,
+    isKept: policy === 'keep',
+    ...(claims === 'Delete' && { deletesClaims: true }),
+    pods: { ready: Number(ready) || 0, wanted: Number(wanted) || 0 },
+    fields: Object.fromEntries(fields),
+  };
 }
 
 export function refLines(refs: readonly ObjectRef[]): string {
