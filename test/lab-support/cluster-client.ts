@@ -9,6 +9,7 @@ import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
 import { cachedKubectl, kubectl } from './operator-kubectl.ts';
 import type { OperatorKubectl } from './operator-kubectl.ts';
+import { favourPods } from './pod-weight.ts';
 import { PROBE_RESOURCES } from './probe-pods.ts';
 import { clearLab, raiseLab, writeClusterFile } from './test-lab.ts';
 import type { Machine, TestLab } from './test-lab.ts';
@@ -57,6 +58,7 @@ async function install(operator: OperatorKubectl, machine: Machine, items: reado
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
   await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], { env: { ...process.env, CGO_ENABLED: '0' } });
+  await favourPods(machine.lab);
   const bytes = readFileSync(program).toString('base64');
   await read(machine, `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`);
   const file = `${operator.kubeconfig}.client.json`;
