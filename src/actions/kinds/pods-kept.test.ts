@@ -2,12 +2,13 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
 const BEFORE = 'u1 shop/web Running -\nu2 shop/db Running -\nu3 shop/job Running -\nu4 shop/old Failed OutOfcpu\n';
 
 /** The kubelet reports `after` only at the third request. Until then, the token of shop/db is the old one. */
-function restart(after: string, expected: readonly string[] = [], log = '') {
+function restart(after: string, expected: readonly string[] = [], log = '', logExitCode = 0) {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves('/etc/systemd');
@@ -20,7 +21,7 @@ function restart(after: string, expected: readonly string[] = [], log = '') {
   writeFileSync(root.at('before'), BEFORE);
   writeFileSync(root.at('after'), after);
   writeFileSync(root.at('log'), log);
-  root.standIn('journalctl', `cat ${root.at('log')}`);
+  root.standIn('journalctl', `cat ${root.at('log')}; exit ${logExitCode}`);
   root.standIn('sleep');
   root.standIn(
     'kubectl',
@@ -53,6 +54,15 @@ it.each([
 
 it('accepts a pod that its owner has replaced, and one that runs on after a denied resize', () => {
   expect(restart(REPLACED, [], denied('u9') + denied('u1'))).toMatchObject({ exitCode: 0, output: [] });
+});
+
+it.each([
+  ['fails', 'Started kubelet.service\n', 1],
+  ['has no lines', '', 0],
+])('warns of a pod that is gone if journalctl %s', (_what, log, exitCode) => {
+  const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of w-1, so kubewright does not know whether it ended these pods: shop/db`;
+  expect(restart(REPLACED, [], log, exitCode)).toMatchObject({ exitCode: 0, output: [warning] });
+  expect(restart(REPLACED, ['shop/db'], log, exitCode)).toMatchObject({ exitCode: 0, output: [] });
 });
 
 it('accepts an allowed loss, and pods that fail by themselves', () => {

@@ -2,6 +2,7 @@ import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 
 /** Notes the running pods of a node, for `PodsKeptAction` in the same step. */
@@ -40,8 +41,9 @@ export const podsNotedKind: MeansKind<PodsNotedAction> = {
  * The controllers of StatefulSets and DaemonSets delete a Failed pod at once. Then only the kubelet's log tells its loss from a deletion by its owner (`canAdmitPod`, and
  * `evictPodsToFreeRequests` for the victims of a critical pod). Adds such pods to `pods-now`.
  */
-const ADD_DELETED = String.raw`journalctl -u kubelet.service --no-pager -o cat --since "@$(stat -c %Y "$KW_IN/pods-before")" 2> /dev/null |
-  grep -E 'Pod admission denied|Pod evicted successfully' > "$KW_IN/pods-log" || :
+const ADD_DELETED = String.raw`has_log=yes
+journalctl -u kubelet.service --no-pager -o cat --since "@$(stat -c %Y "$KW_IN/pods-before")" > "$KW_IN/kubelet-log" 2> /dev/null && [ -s "$KW_IN/kubelet-log" ] || has_log=
+grep -E 'Pod admission denied|Pod evicted successfully' "$KW_IN/kubelet-log" > "$KW_IN/pods-log" || :
 while read -r uid pod _; do
   ! grep -q "^$uid " "$KW_IN/pods-now" || continue
   reason=$(sed -n "/\"$uid\"/ s/.*[ \"]reason\"*[=:]\"\([^\" ]*\)\".*/\1/p" "$KW_IN/pods-log" | head -n 1)
@@ -49,11 +51,21 @@ while read -r uid pod _; do
   [ -z "$reason" ] || echo "$uid $pod Failed $reason" >> "$KW_IN/pods-now"
 done < "$KW_IN/pods-before"`;
 
+/** A kubelet that starts always writes lines. Without them, a pod that is gone may have ended for either reason. */
+function warnOfUnjudged(node: string, allowed: string): string {
+  const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, so kubewright does not know whether it ended these pods:`;
+  return `if [ -z "$has_log" ]; then
+  gone=$(awk -v allowed=${allowed} 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) && !index(allowed, " " $2 " ") && ++n <= ${SHOWN} { printf " %s", $2 }' "$KW_IN/pods-now" "$KW_IN/pods-before")
+  [ -z "$gone" ] || printf '%s%s\\n' ${quote(warning)} "$gone"
+fi`;
+}
+
 /**
  * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the others as Failed with a reason. Pods without a token are
  * judged at the same time as the others.
  */
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
+  const allowed = quote(` ${expected.join(' ')} `);
   return `if [ -s "$KW_IN/pods-before" ]; then
 ${KUBELET_DATA_SHELL}
 are_judged() {
@@ -66,7 +78,8 @@ are_judged() {
 : > "$KW_IN/pods-now"
 kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
 ${ADD_DELETED}
-awk -v allowed=${quote(` ${expected.join(' ')} `)} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
+${warnOfUnjudged(node, allowed)}
+awk -v allowed=${allowed} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
 if [ -s "$KW_IN/pods-lost" ]; then
   printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`)}
   head -n ${SHOWN} "$KW_IN/pods-lost"
