@@ -72,6 +72,14 @@ export function judgeMachines({ path, cluster }: LoadedCluster, backup: BackupId
   };
 }
 
+/** Names of the machines that have answered, and have nothing of a cluster. */
+export function bareAmong(names: readonly string[], snapshot: Snapshot): readonly string[] {
+  return names.filter((name) => {
+    const fact = hostOfNode(snapshot, name);
+    return fact.state === 'known' && !hasTraces(fact.value);
+  });
+}
+
 function textOfMark({ files }: HostFacts): string | undefined {
   const mark = files[RESTORE_MARK];
   return mark?.type === 'file' ? mark.text : undefined;
