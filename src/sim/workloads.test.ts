@@ -2,6 +2,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { parseConsent } from '../app/consents/consent-words.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
+import { planNodeCordons } from '../app/maintenance/plan-maintenance.ts';
+import { PREVIEW } from '../app/flow/purpose.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
 import { budgetJson, claiming, localVolumeJson, nodeJson, podJson, requesting } from '../facts/workloads/testing/api-objects.ts';
@@ -40,9 +42,11 @@ function running(lists: ListedWorkloads = {}): SimWorld {
   return world;
 }
 
+const contextIn = (world: SimWorld) => ({ fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: (line: string) => world.said.push(line) });
+
 function planToRun(world: SimWorld, loaded: LoadedCluster, ...allow: readonly string[]) {
   const purpose = { kind: 'run', consents: { allowed: allow.map(parseConsent) } } as const;
-  return world.clock.drive(planWithArtifacts(loaded, madeFor, { fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose }));
+  return world.clock.drive(planWithArtifacts(loaded, madeFor, { ...contextIn(world), purpose }));
 }
 
 const primary = { pods: [podJson('primary-1', 'w-1')], budgets: [budgetJson('primary', [1, 1])] };
@@ -85,6 +89,29 @@ it('a removal waits for a budget that an interrupted run has used up, but not fo
   expect((await planOn(world, fileWith(WITHOUT))).json.allow).toContain('blocked-drain=w-1');
   world.cluster!.put({ ...world.cluster!.nodes['w-1']!, annotations: { [DRAINED_ANNOTATION]: 'begun' } });
   expect((await planOn(world, fileWith(WITHOUT))).json.allow).toEqual(['remove=w-1']);
+});
+
+it('a crashing replica needs no flag only in a plan that ends the drain of an interrupted run', async () => {
+  const annotations = { [DRAINED_ANNOTATION]: 'true' };
+  const status = { conditions: [], containerStatuses: [{ state: { waiting: { reason: 'CrashLoopBackOff' } } }] };
+  const world = running({
+    nodes: [nodeJson('cp-1'), nodeJson('w-1', { metadata: { annotations } }), nodeJson('w-2')],
+    pods: [podJson('web-1', 'w-2'), podJson('web-2', 'cp-1', { status })],
+    budgets: [budgetJson('web', [1, 1, 2], { unhealthyPodEvictionPolicy: 'AlwaysAllow' })],
+  });
+  world.cluster!.put({ ...world.cluster!.nodes['w-1']!, isCordoned: true, annotations });
+  const choice = { names: ['w-2'], pools: [], isAll: false };
+  const drain = await world.clock.drive(planNodeCordons(fileWith({}), { ...contextIn(world), purpose: PREVIEW, choice, want: 'drained' }));
+  expect(drain.json.allow).toEqual(['blocked-drain=w-2']);
+  const { json } = await planOn(world, fileWith(NEXT));
+  expect(json.allow).toEqual([]);
+  expect(json.workloads?.at(-1)?.concerns).toMatchObject([{ effect: 'delays', why: expect.stringContaining('shop/web-2 is ready (CrashLoopBackOff)') }]);
+});
+
+it('reports an --allow for a node that neither the file nor the cluster has', async () => {
+  const world = running(database);
+  await planToRun(world, fileWith(WITHOUT), 'remove=w-1', 'data-loss=w-1', 'data-loss=w-9', 'pod-loss=w-2', 'blocked-drain');
+  expect(world.said.filter((line) => line.includes('no effect'))).toEqual(['--allow data-loss=w-9 has no effect, because neither the cluster nor its file has a node w-9']);
 });
 
 it('a minor upgrade can start with a budget that an operator lifts, and a patch upgrade needs no flag', async () => {

@@ -2,7 +2,7 @@ import type { NodeWorkloadsJson } from '../../contract/workloads.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { parseConsent } from './consent-words.ts';
+import { parseConsent, wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from './consents.ts';
 
 const SHOWN = 30;
@@ -20,12 +20,24 @@ export function workloadFlags(workloads: readonly NodeWorkloadsJson[]): readonly
   });
 }
 
-/** Throws `refused` with every pod and volume whose fate the user has not allowed. */
-export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], { allowed }: Consents): void {
+/** Only the concerns that need a flag which is not given. */
+export function unallowedOf(workloads: readonly NodeWorkloadsJson[], allowed: readonly Consent[]): readonly NodeWorkloadsJson[] {
   const isAllowed = ({ code, node }: Consent): boolean => allowed.some((given) => given.code === code && (given.node ?? node) === node);
-  const open = workloads
+  return workloads
     .map((each) => ({ ...each, concerns: each.concerns.filter(({ allow }) => allow !== undefined && !isAllowed(parseConsent(allow))) }))
     .filter(({ concerns }) => concerns.length > 0);
+}
+
+/** Lines about flags for other nodes than these. They are no error, because a command that continues a removal still names the node that has left. */
+export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]): readonly string[] {
+  return allowed
+    .filter((given) => isOfWorkloads(given) && given.node !== undefined && !nodes.includes(given.node))
+    .map((given) => `--allow ${wordsOfConsent(given)} has no effect, because neither the cluster nor its file has a node ${given.node ?? ''}`);
+}
+
+/** Throws `refused` with every pod and volume whose fate the user has not allowed. */
+export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], { allowed }: Consents): void {
+  const open = unallowedOf(workloads, allowed);
   if (open.length === 0) return;
   const effects = new Set(open.flatMap(({ concerns }) => concerns.map(({ effect }) => effect)));
   const what = effects.has('loses-data') ? 'data would be lost on' : effects.has('cannot-move') ? 'some pods cannot move away from' : 'some pods would be ended on';

@@ -3,6 +3,7 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { bytesToSend } from '../../artifacts/packed-artifacts.ts';
 import { everyRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
+import type { Removal } from '../../planners/changes/departures.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { builtInChanges } from '../addons/built-in-changes.ts';
@@ -15,6 +16,7 @@ import { checkAddonConsents } from '../consents/addon-consents.ts';
 import { checkConsents, checkDead, checkUntil, consentsForNext } from '../consents/check-consents.ts';
 import { memberFlags } from '../consents/member-consents.ts';
 import { removalFlags } from '../consents/removal-consents.ts';
+import { unknownNodeLines } from '../consents/workload-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { TRIAL } from '../flow/purpose.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
@@ -105,6 +107,7 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
   checkWellFormed(answer.plan, new Set(secrets.keys()));
   const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
+  sayUnknownNodes(look.input, removals, context);
   const { plan, workloads, allow } = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
 
   const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...addonFlags, ...allow];
@@ -129,6 +132,14 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
     addonPins: addons.pins,
     artifacts: filesOf(addons.obtained),
   };
+}
+
+/** The flags of a restore name nodes of the backup. Before a later version of an upgrade, nodes have left. */
+function sayUnknownNodes({ cluster, snapshot }: Look['input'], removals: readonly Removal[], { purpose, restoring, reached, onProgress }: PlanContext): void {
+  if (purpose.kind !== 'run' || restoring !== undefined || reached !== undefined) return;
+  const members = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : [];
+  const nodes = [...cluster.nodes.map(({ name }) => name), ...members, ...removals.map(({ node }) => node)];
+  for (const line of unknownNodeLines(purpose.consents, nodes)) onProgress(line);
 }
 
 /** Runs preflight, and reports the machines that the plan leaves out. Returns the `--allow` flags that a run needs for the warnings. */

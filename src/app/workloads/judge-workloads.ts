@@ -56,7 +56,9 @@ export async function judgeWorkloads(plan: DeployPlan, { cluster, snapshot, remo
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;
   const arrivals = removals.length === 0 ? [] : arrivalsOf(cluster, facts.nodes);
-  const verdicts = judgeMaintenance({ nodes, arrivals, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
+  const returned = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])));
+  const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
+  const verdicts = judgeMaintenance({ nodes, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
   const workloads = verdicts.map(workloadsJson);
   if (purpose.kind === 'run') checkWorkloadConsents(workloads, purpose.consents);
   return {

@@ -49,3 +49,13 @@ export function judgeEviction(pod: Pod, { index, canWait }: Eviction): Concern |
     `it is not ready${pod.fault === undefined ? '' : ` (${pod.fault})`}, and its disruption budget ${budget.name} ${counts}. Repair the pod, or give the budget unhealthyPodEvictionPolicy: AlwaysAllow`,
   );
 }
+
+/** For a pod that may go once its budget has recovered. Needs no flag, because the pod that it waits for may only be slow, or may get a node from this plan. */
+export function judgeWait(pod: Pod, index: WorkloadIndex): Concern | undefined {
+  const budget = countingBudget(pod, index.budgetsOf(pod));
+  if (budget === undefined || budget.disruptionsAllowed > 0) return undefined;
+  const [awaited] = index.awaitedIn(budget);
+  if (awaited === undefined) return undefined;
+  const why = `its disruption budget ${budget.name} blocks the drain until the pod ${idOf(awaited)} is ready (${awaited.fault ?? awaited.phase})`;
+  return { effect: 'delays', object: `pod ${idOf(pod)}`, why };
+}

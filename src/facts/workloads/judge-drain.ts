@@ -1,6 +1,6 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
 import type { Concern } from './concern.ts';
-import { allowedBy, countingBudget, judgeEviction } from './evictions.ts';
+import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions.ts';
 import type { NoPlace } from './no-place.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
@@ -50,6 +50,7 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
     ...[...blocked].map(([pod, concern]) => withPolicy(pod, concern, drain.policy)),
     ...[...homeless].map(([pod, noPlace]) => pending(pod, noPlace, drain)),
     ...live.flatMap((pod) => ofData(pod, drain, index)),
+    ...live.flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
     ...pods.flatMap((pod) => ofDelays(pod, drain)),
   ];
   return { moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)), concerns, unmanaged };

@@ -79,9 +79,22 @@ describe('the eviction API', () => {
       );
       expect(judge({ pods, budgets: [budgetJson('web', [1, 1, 3])] }, upgrade)).toEqual(['moves web-1']);
       const interrupted = [nodeJson('w-1'), nodeJson('w-2', { metadata: { annotations: { [DRAINED_ANNOTATION]: 'true' } } })];
-      expect(judge({ nodes: interrupted, pods, budgets: [budgetJson('web', [1, 1, 2])] }, upgrade)).toEqual(['moves web-1']);
+      const lists = { nodes: interrupted, pods, budgets: [budgetJson('web', [1, 1, 2])] };
+      expect(judge(lists, upgrade, { finishes: new Set(['w-2']) })).toEqual(['moves web-1']);
+      expect(judge(lists, upgrade, { finishes: new Set(['w-1']) })).toEqual(like(/\[blocked-drain\]/));
     },
   );
+
+  it.each([
+    ['no node', ''],
+    ['a node', 'w-2'],
+  ])('names a Pending replica with %s that a drain must wait for', (_what, node) => {
+    const pods = [web, podJson('web-2', node, { status: { phase: 'Pending', conditions: [] } })];
+    expect(judge({ pods, budgets: [budgetJson('web', [1, 1, 2])] }, upgrade)).toEqual(
+      like(/^moves web-1/, /^delays pod shop\/web-1 \[-\] .*until the pod shop\/web-2 is ready \(Pending\)/),
+    );
+    expect(judge({ pods, budgets: [budgetJson('web', [1, 2, 3])] }, upgrade)).toEqual(['moves web-1']);
+  });
 
   it.each([
     ['kubevirt#18063', {}],

@@ -27,6 +27,8 @@ export interface Maintenance {
   /** Nodes that join before a node leaves, and nodes whose labels or taints the plan changes by then. */
   readonly arrivals: readonly Place[];
   readonly policy: DrainPolicy;
+  /** Nodes that the plan uncordons or removes. That ends a drain of an interrupted run. */
+  readonly finishes?: ReadonlySet<string>;
 }
 
 export interface NodeVerdict extends DrainVerdict {
@@ -40,8 +42,8 @@ const NOTHING: DrainVerdict = { moves: [], concerns: [], unmanaged: [] };
  * Judges what drains, removals and restarts of kubelets do to the pods and volumes of each node. Each drain is judged for the pods that its node has now. A restart that
  * ends no pod is left out.
  */
-export function judgeMaintenance({ nodes, arrivals, policy }: Maintenance, facts: WorkloadFacts): readonly NodeVerdict[] {
-  const index = new WorkloadIndex(facts);
+export function judgeMaintenance({ nodes, arrivals, policy, finishes }: Maintenance, facts: WorkloadFacts): readonly NodeVerdict[] {
+  const index = new WorkloadIndex(facts, finishes);
   const present = new Places(index, facts.nodes);
   const later = arrivals.length === 0 ? present : new Places(index, [...new Map([...facts.nodes, ...arrivals].map((place) => [place.name, place])).values()]);
   const placementOf = placements(nodes, present, later);

@@ -31,6 +31,12 @@ class LabelIndex {
   }
 }
 
+function byNamespace(pods: readonly Pod[]): ReadonlyMap<string, LabelIndex> {
+  const lists = new Map<string, Pod[]>();
+  for (const pod of pods) append(lists, pod.namespace, pod);
+  return new Map([...lists].map(([namespace, own]) => [namespace, new LabelIndex(own)]));
+}
+
 /** Answers questions about pods without a search through all of them. So the time of a judgement grows with the cluster, not with its square. */
 export class WorkloadIndex {
   readonly facts: WorkloadFacts;
@@ -40,22 +46,32 @@ export class WorkloadIndex {
   #everywhere: LabelIndex | undefined;
   readonly #budgets = new Map<Pod, Budget[]>();
   readonly #faulty = new Map<Budget, Pod[]>();
+  readonly #awaited = new Map<Budget, Pod[]>();
   readonly #volumes = new Map<string, Volume[]>();
 
-  constructor(facts: WorkloadFacts) {
+  /** `finishes`: see `Maintenance`. */
+  constructor(facts: WorkloadFacts, finishes: ReadonlySet<string> = new Set()) {
     this.facts = facts;
-    const byNamespace = new Map<string, Pod[]>();
-    for (const pod of facts.pods.filter((each) => each.node !== '')) {
-      append(this.#byNode, pod.node, pod);
-      append(byNamespace, pod.namespace, pod);
+    const scheduled = facts.pods.filter(({ node }) => node !== '');
+    for (const pod of scheduled) append(this.#byNode, pod.node, pod);
+    this.#byNamespace = byNamespace(scheduled);
+    const unscheduled = byNamespace(facts.pods.filter(({ node }) => node === ''));
+    for (const budget of facts.budgets) {
+      const { namespace, selector } = budget;
+      for (const pods of [this.#byNamespace, unscheduled]) for (const pod of (selector && pods.get(namespace)?.selected(selector)) ?? []) append(this.#budgets, pod, budget);
     }
-    this.#byNamespace = new Map([...byNamespace].map(([namespace, pods]) => [namespace, new LabelIndex(pods)]));
-    for (const budget of facts.budgets) for (const pod of budget.selector === undefined ? [] : this.selected(budget.namespace, budget.selector)) append(this.#budgets, pod, budget);
-    // Pods may crash only because an interrupted run has left a node drained. That must not keep the next run from ending it.
-    const isInterrupted = facts.nodes.some(({ isMarked }) => isMarked);
-    for (const [pod, budgets] of isInterrupted ? [] : this.#budgets)
-      if (pod.fault !== undefined && pod.deleted === undefined && !hasEnded(pod)) for (const budget of budgets) append(this.#faulty, budget, pod);
+    this.#sortUnready(new Set(facts.nodes.flatMap(({ name, isMarked }) => (isMarked && finishes.has(name) ? [name] : []))));
     for (const volume of facts.volumes) append(this.#volumes, volume.claim, volume);
+  }
+
+  /** `resumed`: nodes that an interrupted run has drained, and whose turn the plan ends. */
+  #sortUnready(resumed: ReadonlySet<string>): void {
+    for (const [pod, budgets] of this.#budgets) {
+      if ((pod.isReady && pod.fault === undefined) || pod.deleted !== undefined || hasEnded(pod) || resumed.has(pod.node)) continue;
+      // A pod may crash only because an interrupted run has left a node drained. That must not stop the run that ends this drain.
+      const lists = pod.fault !== undefined && resumed.size === 0 ? this.#faulty : this.#awaited;
+      for (const budget of budgets) append(lists, budget, pod);
+    }
   }
 
   podsOn(node: string): readonly Pod[] {
@@ -74,6 +90,11 @@ export class WorkloadIndex {
   /** The pods of a budget, on all nodes, that do not get ready by waiting. */
   faultyIn(budget: Budget): readonly Pod[] {
     return this.#faulty.get(budget) ?? [];
+  }
+
+  /** The other pods of a budget that are not ready, also those without a node. They may get ready by waiting. */
+  awaitedIn(budget: Budget): readonly Pod[] {
+    return this.#awaited.get(budget) ?? [];
   }
 
   volumesOf({ namespace, claims }: Pod): readonly Volume[] {
