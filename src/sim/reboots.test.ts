@@ -2,7 +2,10 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { NodeChoice } from '../app/maintenance/choose-nodes.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { REBOOT_WANTED } from '../facts/machine/reboot-state.ts';
+import { NodeScoped } from '../model/scope.ts';
 import { planReboots } from '../planners/maintenance/plan-reboots.ts';
+import { paintFor } from '../render/paint.ts';
+import { renderSummary } from '../render/summary.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
 import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
 import type { AttemptEnd, Command, Hooks } from './deployment.ts';
@@ -124,6 +127,41 @@ it('ends with a wait for the replicas of add-ons that a drain has moved', async 
   expect(end.planned.plan.steps.at(-1)).toMatchObject({ id: 'cluster/addons-back', actions: [{ action: { kind: 'rolled-out', workload: name } }] });
 });
 
+it.each([
+  ['w-1/prove-return', 'step.started'],
+  ['w-1/return-after-reboot', 'step.finished'],
+])('waits for the replicas of add-ons also after a kill at %s', async (step, type) => {
+  const [world, name] = [running(), 'kube-system/Deployment/coredns'];
+  const reboot = rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false });
+  await reboot(world, loaded, killedAt(step, type));
+  const { snapshot } = await planOn(world, loaded);
+  if (snapshot.cluster.state !== 'known') throw new Error(snapshot.cluster.why);
+  const { value } = snapshot.cluster;
+  const waitsWith = (podNodes: readonly string[]): boolean => {
+    const workloads = { ...value.workloads, [name]: { ...value.workloads[name]!, desired: 2, ready: 1, isRolledOut: false, podNodes } };
+    const seen = { ...snapshot, cluster: { state: 'known', value: { ...value, workloads } } } as const;
+    const { plan } = planReboots({ ...loaded, snapshot: seen, chosen: new Set(['w-1']), reboots: 'always', deadlineMs: 1000, nowMs: 0 });
+    return plan.steps.at(-1)?.id === 'cluster/addons-back';
+  };
+  // The last one is broken for another reason.
+  expect([['cp-1'], ['cp-1', 'w-1'], ['cp-1', 'w-2']].map(waitsWith)).toEqual([true, true, false]);
+});
+
+it('warns of a static memory policy on the nodes that reboot (kubernetes#131253)', async () => {
+  const nodes = loaded.cluster.nodes.map((node) => (node.role === 'worker' ? { ...node, kubeletConfig: new NodeScoped(node.name, { memoryManagerPolicy: 'Static' }) } : node));
+  const { planned } = await rebootsOn({ choice: named('cp-1', 'w-1'), reboots: 'always', updates: false })(running(), loadedOf({ ...loaded.cluster, nodes }));
+  expect(planned).toHaveProperty('notes', [
+    expect.stringContaining('etcd may restart'),
+    expect.stringMatching(/^warning: memoryManagerPolicy is Static on w-1\. .*memory_manager_state/),
+  ]);
+});
+
+it('plan names the node that an interrupted reboot has left drained', async () => {
+  const world = running();
+  await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded, killedAt('w-1/drain-for-reboot', 'step.finished'));
+  expect(renderSummary((await planOn(world, loaded)).json, { paint: paintFor(false), members: NODES })).toContain('uncordon w-1, which an earlier run drained');
+});
+
 it('leaves reboots for later, and then does only those that are needed', async () => {
   const world = running();
   world.machine('w-2').write(MIRROR, 'linux-image-amd64 2');
@@ -193,6 +231,19 @@ it('keeps drained nodes cordoned through apply and a reboot, until they are unco
   await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded);
   expect(cordonedIn(world)).toEqual(['w-1', 'w-2']);
   await expectWhole(world, await cordonsOn({ choice: ALL, want: 'uncordoned' })(world, loaded));
+});
+
+it('drains and uncordons all nodes that have joined, and rejects the name of another one', async () => {
+  const world = running();
+  const { 'w-2': _absent, ...joined } = world.cluster!.nodes;
+  world.cluster!.nodes = joined;
+  expect(failuresOf(await cordonsOn({ choice: ALL, want: 'drained' })(world, loaded))).toEqual([]);
+  expect(cordonedIn(world)).toEqual(NODES.slice(0, -1));
+  expect(world.said).toContain('skipping w-2, which the cluster does not have');
+  expect(failuresOf(await cordonsOn({ choice: ALL, want: 'uncordoned' })(world, loaded))).toEqual([]);
+  expect(cordonedIn(world)).toEqual([]);
+  for (const choice of [named('w-1', 'w-2'), { ...named(), pools: ['fast'] }])
+    await expect(cordonsOn({ choice, want: 'drained' })(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('has no node w-2') });
 });
 
 it.each<readonly [NodeChoice, string]>([

@@ -6,6 +6,7 @@ import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { KUBELET_CONFIG } from '../../src/facts/kubernetes-paths.ts';
+import { budgetJson, nodeJson, podJson } from '../../src/facts/workloads/testing/api-objects.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import { applyOn } from '../../src/sim/deployment.ts';
 import { copyWorld } from '../../src/sim/grow-world.ts';
@@ -154,4 +155,15 @@ it.each([
 it('keeps --timeout in the command that continues a run', async () => {
   const { printed } = await runFresh('node reboot w-1 --timeout 40', (world) => world.machine('w-1').cut());
   expect(printed).toContain('kubewright node reboot w-1 -f cluster.yaml --timeout 40');
+});
+
+it.each([
+  ['blocked-drain', undefined],
+  ['blocked-drain=w-1', undefined],
+  ['blocked-drain=w-2', 'a run needs --allow blocked-drain=w-1'],
+])('--dry-run with --allow %s asks only for the missing flags', async (allow, asked) => {
+  const workloads = { nodes: [nodeJson('w-1'), nodeJson('w-2')], pods: [podJson('db-1', 'w-1')], budgets: [budgetJson('db', [1, 1])] };
+  const { printed } = await runFresh(`node drain w-1 --dry-run --allow ${allow}`, (world) => (world.workloads = workloads));
+  expect(printed).toContain('cannot move: pod shop/db-1');
+  expect(/a run needs.*/.exec(printed)?.[0]).toBe(asked);
 });

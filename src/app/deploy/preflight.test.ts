@@ -23,7 +23,7 @@ const OPEN = 'complete\n';
 type Change = (host: HostFacts) => Fact<HostFacts>;
 
 /** Judges four machines that are ready, except for these changes. Returns all messages, questions and errors. */
-async function judge(changes: Readonly<Record<string, Change>>, consents?: Consents) {
+async function judge(changes: Readonly<Record<string, Change>>, consents?: Consents, preview = PREVIEW) {
   const lines: string[] = [];
   const scripts: string[] = [];
   const hosts = Object.fromEntries(nodes.map((node) => [toHostId(node.name), (changes[node.name] ?? known)(readyHost(node))]));
@@ -41,7 +41,7 @@ async function judge(changes: Readonly<Record<string, Change>>, consents?: Conse
     fleet,
     signal: new AbortController().signal,
     onProgress: (line: string) => lines.push(line),
-    purpose: consents === undefined ? PREVIEW : ({ kind: 'run', consents } as const),
+    purpose: consents === undefined ? preview : ({ kind: 'run', consents } as const),
   };
   const thrown: unknown = await preflight(loaded, { hosts, cluster: unknown('none') }, context).then(
     () => undefined,
@@ -88,6 +88,11 @@ describe('errors', () => {
 });
 
 describe('warnings', () => {
+  it('of a --dry-run ask only for the missing flags', async () => {
+    const { lines } = await judge({ 'cp-1': swap, 'w-1': swap }, undefined, { kind: 'preview', allowed: [{ code: 'swap-on', node: 'w-1' }] });
+    expect(lines).toContain('to continue despite these warnings, apply needs --allow swap-on=cp-1');
+  });
+
   it.each([
     ['of that code', { code: 'swap-on' }, undefined],
     ['of that node', { code: 'swap-on', node: 'w-1' }, undefined],

@@ -27,10 +27,8 @@ import { tryNetwork } from '../look/try-network.ts';
 import type { Consent } from '../consents/consents.ts';
 import type { Purpose } from '../flow/purpose.ts';
 import { CHECKS_OF_NODE } from '../../facts/upgrade/kubeadm-checks.ts';
-import type { Fields } from '../../planners/changes/read-yaml.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
-import { settingsTree } from '../../planners/documents/shared-text.ts';
-import { mergePatch } from '../../planners/settings/merge-patch.ts';
+import { kubeletSettingsOf } from './kubelet-settings-of.ts';
 import { failedKubeadmChecks, kubeadmCheck } from '../../rules/preflight/kubeadm-check.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 
@@ -97,12 +95,6 @@ function checksOfBegunUpgrade(allowed: readonly Consent[]): Judged['ignoredCheck
   return allowed.filter(({ code }) => code === kubeadmCheck.code).flatMap(({ node }) => CHECKS_OF_NODE.map((check) => ({ check, ...(node !== undefined && { node }) })));
 }
 
-function kubeletSettingsOf({ wide, nodes }: LoadedCluster['cluster']): NonNullable<PreflightInput['kubeletSettings']> {
-  const shared = settingsTree(wide.kubeletConfig) as unknown as Fields;
-  const own = new Map<string, Fields>(nodes.map(({ name, kubeletConfig }) => [name, kubeletConfig.openFor(name)]));
-  return (node) => mergePatch(shared, own.get(node) ?? {});
-}
-
 const DEFAULT_MTU = 1500;
 
 /** Machines that answered. */
@@ -137,7 +129,8 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   const { report, errors, warnings } = judged;
   if (errors.length > 0) throw refusal(judged);
   if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
-  for (const line of passedWords(judged)) onProgress(line);
+  const given = purpose.kind === 'preview' ? (purpose.allowed ?? []) : [];
+  for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) })) onProgress(line);
   return { flags: consents === undefined ? flagsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
 }
 

@@ -7,6 +7,8 @@ import { planReboots } from '../../planners/maintenance/plan-reboots.ts';
 import type { RebootsInput } from '../../planners/maintenance/plan-reboots.ts';
 import { count } from '../../util/count.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
+import { unallowedOf, workloadFlags } from '../consents/workload-consents.ts';
+import { kubeletSettingsOf } from '../deploy/kubelet-settings-of.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
@@ -60,7 +62,15 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
   if (rebooted.length > 0) context.onProgress(`continuing an earlier run, which has rebooted ${nameRanges(rebooted)}`);
   const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
   const stops = controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined ? ['the API does not answer while the only control plane reboots'] : [];
-  return { ...(await runnable(loaded, snapshot, plan, context)), refused: skipped, notes: [...summaryOf(work), ...risks, ...stops] };
+  return { ...(await runnable(loaded, snapshot, plan, context)), refused: skipped, notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work)] };
+}
+
+/** The memory of each NUMA node can change with a boot, and the kubelet then rejects its own record (kubernetes#131253). */
+function memoryRisks({ cluster }: LoadedCluster, work: ReadonlyMap<string, NodeWork>): readonly string[] {
+  const settingsOf = kubeletSettingsOf(cluster);
+  const nodes = [...work].flatMap(([node, { reboot }]) => (reboot !== undefined && settingsOf(node)['memoryManagerPolicy'] === 'Static' ? [node] : []));
+  const fix = "Then delete memory_manager_state in the kubelet's data folder, by default /var/lib/kubelet";
+  return nodes.length === 0 ? [] : [`warning: memoryManagerPolicy is Static on ${nameRanges(nodes)}. With several NUMA nodes, the kubelet may not start after a reboot. ${fix}`];
 }
 
 /** An update may have broken the package manager of a node. The next nodes must not get it. */
@@ -97,8 +107,11 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
   const snapshot = await lookForMaintenance(cluster, context);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const absent = chosen.filter((name) => !(name in registered));
-  if (absent.length > 0) throw new AppError('refused', `the cluster has no node ${nameRanges(absent)}; nothing was changed`, { hint: 'name only nodes that have joined' });
-  const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes: chosen });
+  const nodes = chosen.filter((name) => name in registered);
+  const wrong = nodes.length === 0 ? absent : absent.filter((name) => request.choice.names.includes(name));
+  if (wrong.length > 0) throw new AppError('refused', `the cluster has no node ${nameRanges(wrong)}; nothing was changed`, { hint: 'name only nodes that have joined' });
+  if (absent.length > 0) context.onProgress(`skipping ${nameRanges(absent)}, which the cluster does not have`);
+  const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes });
   return { ...(await runnable(loaded, snapshot, plan, context)), notes: [] };
 }
 
@@ -106,7 +119,8 @@ async function runnable({ cluster }: LoadedCluster, snapshot: Snapshot, drafted:
   const { fleet, purpose, signal, onProgress } = context;
   checkWellFormed(drafted);
   const { plan, workloads, allow } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
-  if (allow.length > 0) onProgress(`a run needs ${allow.join(' ')}`);
+  const missing = purpose.kind === 'preview' ? workloadFlags(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : allow;
+  if (missing.length > 0) onProgress(`a run needs ${missing.join(' ')}`);
   const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
   if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
   const json = { ...toJson(cluster.wide.name, plan), ...(workloads !== undefined && { workloads }), allow: allow.map((flag) => flag.replace('--allow ', '')) };

@@ -1,6 +1,5 @@
 import type { Consent, Consents } from '../../app/consents/consents.ts';
 import type { Purpose } from '../../app/flow/purpose.ts';
-import { PREVIEW } from '../../app/flow/purpose.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import type { ReportJson } from '../../contract/report.ts';
@@ -36,7 +35,7 @@ export async function invocationOf(context: CliContext, flags: RunFlags): Promis
   const { takeOver, yes = false, dryRun = false, stats = false, allow = [] } = flags;
   if (dryRun) refuseTakeOver(flags, '--dry-run');
   if (takeOver !== undefined && !yes && !(await isTakeOverAgreed(context, takeOver))) return leaveAll(context);
-  return { purpose: dryRun ? PREVIEW : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver }, yes, stats, startedMs: Date.now() };
+  return { purpose: dryRun ? { kind: 'preview', allowed: allow } : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver }, yes, stats, startedMs: Date.now() };
 }
 
 /** Throws `usage` if `--take-over` is given together with this flag, which prevents all changes. */

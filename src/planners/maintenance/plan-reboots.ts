@@ -1,14 +1,15 @@
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { NodeFact } from '../../facts/cluster-facts.ts';
+import type { NodeFact, WorkloadFact } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { OsUpdates } from '../../facts/machine/os-updates.ts';
 import { REBOOT_ANNOTATION, needsReboot } from '../../facts/machine/reboot-state.ts';
 import { hostOfNode } from '../../facts/observed.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Snapshot, View } from '../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import { contextOf } from '../../model/cluster.ts';
 import { spreadWorkloads } from '../../parts/lists-of.ts';
+import type { FactKey } from '../../plan/fact.ts';
 import { checkQuorum } from '../board/check-quorum.ts';
 import type { ExpectedMember } from '../board/check-quorum.ts';
 import { DraftBoard } from '../board/draft-board.ts';
@@ -61,7 +62,8 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
   const work = new Map(nodes.flatMap((seen) => workOf(seen, input).map((own) => [seen.context.node.name as string, own] as const)));
   const turns = new Turns(board, { controlPlanes: servingNodes(members.filter(isControlPlane)) });
   turns.waitFor(...nodes.flatMap(({ context }) => download(board, context, work.get(context.node.name))));
-  const addons = board.read(undefined, spreadAddonsKey) ?? [];
+  const resumed = nodes.filter((seen) => DRAINED_ANNOTATION in seen.fact.annotations || hasRebooted(seen)).map(({ context }) => context.node.name);
+  const addons = board.read(undefined, spreadAddonsKey(resumed)) ?? [];
   const isNoted = reboots === 'always' && nodes.length > 0;
   const noted = nodes.map(({ context, host, earlierBootId }) => ({ node: context.node.name, bootId: earlierBootId ?? host.platform.bootId }));
   if (isNoted && work.size > 0) turns.addMeans({ id: 'cluster/begin-reboots', title: 'record the request', on: ANY, actions: [means({ kind: 'reboots-noted', nodes: noted })] });
@@ -93,12 +95,19 @@ const ANY = { anyOf: CONTROL_PLANES } as const;
 
 const ADDON_SECONDS = 180;
 
-/** A node that stays cordoned may leave a replica without a place. */
-const spreadAddonsKey = clusterKey(
-  'add-ons whose replicas can all come back',
-  ({ nodes, workloads }) => (Object.values(nodes).some(({ isCordoned }) => isCordoned === true) ? [] : spreadWorkloads().filter((name) => workloads[name]?.isRolledOut === true)),
-  (names) => names.join(' ') || 'none',
-);
+/** A node that stays cordoned may leave a replica without a place. `resumed`: nodes whose turn an earlier run has begun. Replicas may still wait for them, or start there. */
+function spreadAddonsKey(resumed: readonly string[]): FactKey<View, readonly string[]> {
+  const staysCordoned = ({ name, isCordoned, annotations }: NodeFact): boolean =>
+    isCordoned === true && (!resumed.includes(name) || (annotations[DRAINED_ANNOTATION] ?? 'cordoned-before') === 'cordoned-before');
+  const comesBack = ({ isRolledOut, podNodes, desired }: WorkloadFact): boolean =>
+    isRolledOut || (resumed.length > 0 && podNodes.filter((node) => !resumed.includes(node)).length < desired);
+  return clusterKey(
+    'add-ons whose replicas can all come back',
+    ({ nodes, workloads }): readonly string[] =>
+      Object.values(nodes).some(staysCordoned) ? [] : spreadWorkloads().filter((name) => workloads[name] !== undefined && comesBack(workloads[name])),
+    (names) => names.join(' ') || 'none',
+  );
+}
 
 /** With two nodes, the second replicas start only after the last uncordon. The checks after the run would report them. */
 function awaitAddons(turns: Turns, addons: readonly string[]): void {

@@ -13,7 +13,7 @@ export function returnDraft(node: string, title: string, pool: Pool): Draft {
 
 /** Drafts the return of a node that an earlier run drained, and that stays in the cluster. */
 export function planReturn({ board }: Planning, { node }: NodeContext, api: readonly DraftNeed[]): StepHandle {
-  return board.add({ ...returnDraft(node.name, 'accept pods again', CONTROL_PLANES), needs: api });
+  return board.add({ ...returnDraft(node.name, `uncordon ${node.name}, which an earlier run drained`, CONTROL_PLANES), needs: api });
 }
 
 const NOTHING_LEFT: Leftovers = { dropLabels: [], dropTaints: [], isRecorded: false, dropsAnnotations: false };
