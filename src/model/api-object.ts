@@ -30,6 +30,10 @@ export const objectWords = ({ kind, namespace, name }: ObjectRef): string => `${
 
 export const isWorkload = (ref: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => groupOf(ref) === 'apps' && ['DaemonSet', 'Deployment', 'StatefulSet'].includes(ref.kind);
 
+export const isJobOrPod = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => ['batch/v1 Job', 'v1 Pod'].includes(`${apiVersion} ${kind}`);
+
+export const isClaim = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => apiVersion === 'v1' && kind === 'PersistentVolumeClaim';
+
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The value below these keys, if maps lead there. */

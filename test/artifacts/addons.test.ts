@@ -105,6 +105,62 @@ describe('an interruption', () => {
   });
 });
 
+describe('a blocked change', () => {
+  it('by a failed delete hook is tried again, and can skip the hook', async () => {
+    const annotations = { 'helm.sh/hook': 'pre-delete', 'helm.sh/hook-delete-policy': 'hook-succeeded' };
+    const spec = { template: { spec: { restartPolicy: 'Never', containers: [{ name: 'a', image: 'clean:1' }] } } };
+    bench.write(chartFiles('held', [configMap('x'), { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'clean', annotations }, spec }]));
+    await bench.apply(chart('held', { chart: './held' }));
+    const uid = (): string => bench.kubectl('-n', 'held', 'get', 'job', 'clean', '--ignore-not-found', '-o', 'jsonpath={.metadata.uid}');
+    const conditions = ['FailureTarget', 'Failed'].map((type) => ({ type, status: 'True' }));
+    const failure = JSON.stringify({ status: { startTime: '2026-01-01T00:00:00Z', conditions } });
+    const failed = new Set(['']);
+    const failNewJob = (): boolean => {
+      const now = uid();
+      if (!failed.has(now)) bench.kubectl('-n', 'held', 'patch', 'job', 'clean', '--subresource=status', '--type=merge', '-p', failure);
+      failed.add(now);
+      return false;
+    };
+    for (const _try of [1, 2]) expect((await bench.run(await bench.plan({}, { leaving: ['held'] }), failNewJob)).output).toContain('--allow skip-hooks=held');
+    expect([failed.size, (await bench.plan({}, { leaving: ['held'] })).changes[0]?.notes]).toEqual([3, [expect.stringContaining('did not finish')]]);
+    await bench.apply({}, { leaving: ['held'], withoutHooks: ['held'] });
+    expect(names('held', 'jobs,configmaps,secrets')).toEqual([]);
+  });
+
+  it('by a pod that mounts a claim deletes that pod, unless nothing would make it again', async () => {
+    const claim = (storageClassName: string): object => ({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data' },
+      spec: { storageClassName, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+    });
+    const pod = (name: string, claimName: string, metadata: object = {}): object => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name, ...metadata },
+      spec: { nodeName: 'w-1', terminationGracePeriodSeconds: 0, containers: [{ name: 'a', image: 'web:1' }], volumes: [{ name: 'a', persistentVolumeClaim: { claimName } }] },
+    });
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'u1' }];
+    bench.write({ 'store/a.yaml': [claim('slow')], 'pods.yaml': [pod('web', 'data', { ownerReferences }), pod('debug', 'data'), pod('other', 'data-0')] });
+    await bench.apply(manifests('store'));
+    bench.kubectl('-n', 'store', 'create', 'serviceaccount', 'default');
+    bench.kubectl('-n', 'store', 'create', '-f', bench.at('pods.yaml'));
+    bench.write({ 'store/a.yaml': [claim('fast')] });
+    const plan = await bench.plan(manifests('store'));
+    const field = (path: string): string => bench.kubectl('-n', 'store', 'get', 'pvc', 'data', '--ignore-not-found', '-o', `jsonpath={${path}}`);
+    expect([(await bench.run(plan)).output, field('.metadata.deletionTimestamp')]).toEqual([expect.stringContaining('Pod store/debug mounts'), '']);
+    bench.kubectl('-n', 'store', 'delete', 'pod', 'debug');
+    // The controller manager would do this.
+    const release = (): boolean => {
+      const isFree = field('.metadata.deletionTimestamp') !== '' && !names('store', 'pods').includes('web');
+      if (isFree) bench.kubectl('-n', 'store', 'patch', 'pvc', 'data', '--type=merge', '-p', '{"metadata":{"finalizers":null}}');
+      return false;
+    };
+    expect(await bench.run(plan, release)).toMatchObject({ exitCode: 0 });
+    expect([field('.spec.storageClassName'), names('store', 'pods')]).toEqual(['fast', ['other']]);
+  });
+});
+
 describe('manifests', () => {
   const kept = configMap('kept', {}, { annotations: { 'helm.sh/resource-policy': 'keep' } });
   const held = configMap('held', {}, { finalizers: ['example.com/hold'] });

@@ -1,3 +1,4 @@
+import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { HELM_SHELL, patientShell, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
@@ -31,6 +32,8 @@ export interface HelmReleaseAbsentAction extends OfRelease {
   readonly kind: 'helm-release-absent';
   /** Names of CRDs that Helm deletes. Their resources go first, while their controller still runs. */
   readonly crds: readonly string[];
+  /** Absent if the chart has no delete hooks. `jobs`: the Jobs and pods among them. */
+  readonly hooks?: { readonly run: boolean; readonly jobs: readonly ObjectRef[] };
 }
 
 /** Each revision is a Secret of up to 1 MiB. */
@@ -107,17 +110,30 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   },
 };
 
-const uninstallWords = ({ release, namespace }: OfRelease): readonly string[] => ['helm', 'uninstall', release, `--namespace=${namespace}`, '--ignore-not-found', '--wait'];
+function uninstallWords({ release, namespace, hooks }: HelmReleaseAbsentAction): readonly string[] {
+  return ['helm', 'uninstall', release, `--namespace=${namespace}`, '--ignore-not-found', '--wait', ...(hooks?.run === false ? ['--no-hooks'] : [])];
+}
+
+const HOOK_STATE = String.raw`jsonpath={.metadata.annotations.helm\.sh/hook}|{.status.phase}{.status.conditions[?(@.type=="Failed")].status}`;
+
+/** Helm may take a failed Job of an earlier try for the result of this one. If the hooks are skipped, no Job of them may start later either. */
+function oldJobShell({ kind, name, namespace = 'default' }: ObjectRef, runsHooks: boolean): string {
+  const of = (verb: string, ...words: readonly string[]): string => kubectl(`--namespace=${namespace}`, verb, `${kind.toLowerCase()}/${name}`, '--ignore-not-found', ...words);
+  return `state=$(${of('get', '-o', HOOK_STATE)})\ncase $state in ${runsHooks ? "?*'|Failed' | ?*'|True'" : "?*'|'*"}) ${of('delete')} > /dev/null ;; esac`;
+}
 
 export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
-  words: ({ release, namespace }) => `uninstall the release ${namespace}/${release}`,
+  words: ({ release, namespace, hooks }) => `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
   details: (action) => ({ command: command(...uninstallWords(action)) }),
   probes: () => [],
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
   script: (action) => {
-    const { namespace, crds, deadlineSeconds } = action;
+    const { release, namespace, crds, hooks, deadlineSeconds } = action;
     const timeout = timeFlag('--timeout', deadlineSeconds);
     const emptied = crds.length === 0 ? [] : [`patiently ${kubectl('delete', crds.join(','), '--all', '--all-namespaces', timeout)}`];
-    return { shell: [HELM_SHELL, patientShell(namespace, deadlineSeconds), ...emptied, `patiently ${command(...uninstallWords(action), timeout)}`].join('\n'), inputs: [] };
+    const oldJobs = hooks?.jobs.map((job) => oldJobShell(job, hooks.run)) ?? [];
+    const way = command('printf', '%s\\n', `if a delete hook cannot succeed, apply again with --allow skip-hooks=${release}`);
+    const uninstall = `patiently ${command(...uninstallWords(action), timeout)}${hooks?.run === true ? ` || { ${way}; exit 1; }` : ''}`;
+    return { shell: [HELM_SHELL, patientShell(namespace, deadlineSeconds), ...oldJobs, ...emptied, uninstall].join('\n'), inputs: [] };
   },
 };

@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+import { cacheRoot } from '../../artifacts/cache.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { recordedFeatures } from '../../facts/recorded-features.ts';
@@ -8,6 +10,8 @@ import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plannedParts } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../artifacts/artifact-source.ts';
+import { addonsWithoutHooks } from '../consents/addon-consents.ts';
+import type { Purpose } from '../flow/purpose.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import type { AddonPlan } from './plan-addons.ts';
 import { planAddons } from './plan-addons.ts';
@@ -18,6 +22,7 @@ export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArti
   readonly source: ArtifactSource;
   readonly obtained: ObtainedArtifacts;
   readonly fleet: Fleet;
+  readonly purpose: Purpose;
   readonly lockedAddons?: readonly LockedAddonJson[] | undefined;
   /** The version in the cluster file, if this plan reaches only one on the way to it. */
   readonly lastVersion?: string | undefined;
@@ -48,6 +53,8 @@ export async function addonsForPlan(
     registries: cluster.wide.registries.map(({ name }) => name),
     bundle: source.bundle,
     locked: lockedAddons,
+    withoutHooks: addonsWithoutHooks(context.purpose),
+    comparisons: join(cacheRoot(), 'addons', 'compared'),
     workshop,
     onProgress,
   });

@@ -21,6 +21,8 @@ function rankOf(ref: ObjectRef): number {
   return ['PersistentVolumeClaim', 'PersistentVolume', 'Namespace'].indexOf(ref.kind) + 4;
 }
 
+export const inOrderOfDeletion = (doomed: readonly Doomed[]): readonly Doomed[] => doomed.toSorted((a, b) => rankOf(a.object) - rankOf(b.object));
+
 export interface Leavers {
   /** In the order of their deletion. */
   readonly doomed: readonly Doomed[];
@@ -49,7 +51,7 @@ export function leaversOf(addon: PlacedAddon, record: AddonRecord | undefined, l
     const path = apiPathIn(live.kinds, ref);
     return path === undefined ? [] : [{ object: ref, path, uid }];
   });
-  return { doomed: doomed.sort((a, b) => rankOf(a.object) - rankOf(b.object)), kept: existing.filter((object) => !goes(object)).map(({ ref }) => ref) };
+  return { doomed: inOrderOfDeletion(doomed), kept: existing.filter((object) => !goes(object)).map(({ ref }) => ref) };
 }
 
 const DESTRUCTIVE = [

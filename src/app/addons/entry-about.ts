@@ -6,6 +6,7 @@ import { fullImageName } from '../../model/image-name.ts';
 import type { AddonSupply } from './addon-supply.ts';
 import { sortedNames, usedImages } from './images-of.ts';
 import { hookWords } from './judge-apply.ts';
+import { hookJobs } from './lingering-hooks.ts';
 import type { Rendering } from './rendering.ts';
 import type { Standing } from './standing.ts';
 
@@ -23,27 +24,29 @@ const MOST_HIDDEN = 500;
 export function prepare(standing: Standing, rendering: Rendering | undefined, { supply, isBundled }: { readonly supply: AddonSupply; readonly isBundled: boolean }): Prepared {
   const { inputs, record } = standing;
   const { type, namespace, needs, isNetwork, isBootstrapOnly } = inputs.entry;
-  const ofObjects = rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, record?.about.hidden ?? [], isBundled);
+  const ofObjects = rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, standing, isBundled);
   const pin = supply.pinOf(inputs.entry, inputs.remote, [...ofObjects.images, ...inputs.entry.images.map(fullImageName)]);
   const pinned = sortedNames((pin?.images ?? []).map(({ name }) => name));
   return { ...standing, rendering, pin, about: { ...ofObjects, type, namespace, needs, isNetwork, isBootstrapOnly, pinned } };
 }
 
-type AboutObjects = Pick<AddonAbout, 'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'outlasting'>;
+type AboutObjects = Pick<AddonAbout, 'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'deleteJobs' | 'outlasting'>;
 
 const NO_OBJECTS: AboutObjects = { version: '', isBundled: false, images: [], hidden: [], deleteHooks: [], outlasting: [] };
 
 const isMarkedToStay = ({ metadata }: ApiObject): boolean => metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
 /** Fields stay hidden for good: an unfinished change may leave old secrets in fields that the new files no longer use. */
-function aboutObjects(rendering: Rendering, hiddenBefore: readonly string[], isBundled: boolean): AboutObjects {
-  const hidden = sortedNames([...rendering.hidden, ...hiddenBefore]);
+function aboutObjects(rendering: Rendering, { inputs, record }: Standing, isBundled: boolean): AboutObjects {
+  const hidden = sortedNames([...rendering.hidden, ...(record?.about.hidden ?? [])]);
+  const deleteJobs = hookJobs(rendering, /-delete$/, inputs.entry.namespace).map(refOf);
   return {
     version: rendering.version,
     isBundled,
     images: sortedNames(usedImages(rendering).map(({ name }) => name)),
     hidden: hidden.length > MOST_HIDDEN ? ['*'] : hidden,
     deleteHooks: hookWords(rendering, /-delete$/),
+    ...(deleteJobs.length > 0 && { deleteJobs }),
     outlasting: rendering.archive === undefined ? [] : [...rendering.first, ...rendering.others.filter(isMarkedToStay)].map((object) => identityOf(refOf(object))),
   };
 }

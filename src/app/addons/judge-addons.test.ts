@@ -20,7 +20,7 @@ import { withPlainData } from './object-fields.ts';
 import { readLive } from './read-addons.ts';
 import type { Rendering } from './rendering.ts';
 import { standingOf } from './standing.ts';
-import { objectsLeavingCharts } from './whole-problems.ts';
+import { objectsLeavingCharts, secondPlugins } from './whole-problems.ts';
 
 function entryOf(spec: string): AddonEntry {
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
@@ -186,6 +186,35 @@ describe('a replacement', () => {
     const { objects } = judge({ others: [withKey('new')], random: [{ object: refOf(settings), path: 'data.key' }] }, situation(withKey('hunter2'), rejected(CANNOT_CHANGE)));
     expect(objects[0]?.fields).toEqual([{ path: 'data.key', from: '(hidden)', to: '(hidden)' }]);
   });
+});
+
+describe('a claim and its volume', () => {
+  const bound = { spec: { claimRef: { namespace: 'shop', name: 'data' } }, status: { phase: 'Bound' } };
+  const volume: ApiObject = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'share' }, ...bound };
+  const changing = (changed: ApiObject, others: readonly ApiObject[]) => {
+    const runs = others.map((object) => [ofRelease(object), object === changed ? rejected(CANNOT_CHANGE) : { object: ofRelease(object) }] as const);
+    return judge({ others }, { live: { releases: new Map([['shop/shop', OWN]]) }, runs });
+  };
+
+  it.each([claim, volume])('are replaced together if the $kind changes, and the pods restart', (changed) => {
+    const { work, objects, flags } = changing(changed, [volume, claim]);
+    expect(addonActions(work).slice(1, 3)).toMatchObject([{ action: { object: refOf(claim), ownPods: [] } }, { action: { object: refOf(volume) } }]);
+    expect([objects, flags]).toMatchObject([
+      [{ change: 'replace' }, { change: 'replace', restarts: true }],
+      ['replace', 'delete-claims'],
+    ]);
+  });
+
+  it('are not replaced if the claim belongs to somebody else', () => {
+    expect(changing(volume, [volume]).problems).toEqual([expect.stringContaining('PersistentVolumeClaim shop/data is bound to it')]);
+  });
+});
+
+it('a network plugin that was handed over gets no second one', () => {
+  const entry = entryOf('network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }');
+  const records = { old: recordOf({ about: { ...EXAMPLE_ABOUT, isNetwork: true, isBootstrapOnly: true } }) };
+  expect(secondPlugins([entry], records)).toEqual([expect.stringContaining('old is the network plugin')]);
+  expect(secondPlugins([entry], { net: records.old })).toEqual([]);
 });
 
 describe('the Job of an earlier hook', () => {

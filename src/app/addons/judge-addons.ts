@@ -18,11 +18,13 @@ export interface Evidence {
   readonly live: LiveAddons;
   readonly dryRuns: ReadonlyMap<string, DryRun>;
   readonly isRunning: boolean;
+  /** Names of add-ons whose removal runs no hooks. */
+  readonly withoutHooks?: readonly string[] | undefined;
 }
 
 /** Decides about all entries, and about the add-ons that have left the file. The verdicts are in the order of their steps. Pure. */
 export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): readonly Verdict[] {
-  const { records, live } = evidence;
+  const { records, live, withoutHooks = [] } = evidence;
   const owners = entries.map((entry) => ownerOf(entry, entry.rendering));
   const wanted = new Set(owners.flatMap(({ objects }) => objects.map(identityOf)));
   const isWanted = (identity: string): boolean => wanted.has(identity);
@@ -42,7 +44,7 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
   // An add-on goes before those that it needs, and after the new ones work.
   const leaving = gone.map(([name, record]) => ({ name, record, needs: gone.filter(([, other]) => other.about.needs.includes(name)).map(([other]) => other) }));
   const removed = inOrderOfNeeds(leaving).map(({ name, record, needs }) =>
-    judgeRemoval(name, record, { live, isWanted, needs: [...applied.map(({ work }) => work.name), ...needs] }),
+    judgeRemoval(name, record, { live, isWanted, needs: [...applied.map(({ work }) => work.name), ...needs], skipsHooks: withoutHooks.includes(name) }),
   );
   const pinned = new Set(entries.flatMap(({ about }) => about.pinned));
   return [...applied, ...removed].map((verdict) => {

@@ -7,17 +7,21 @@ import { releaseKey } from '../../facts/addons/live-addons.ts';
 import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import { below, identityOf, isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import type { ObjectRef } from '../../model/part-lists.ts';
 import type { AddonInput, ApplyWork, Doomed } from '../../planners/entries/addon-work.ts';
 import { addonSlot, secretSlot } from '../../planners/entries/addon-work.ts';
 import type { AddonConsent } from '../consents/addon-consents.ts';
 import { secretsFile } from './addon-inputs.ts';
+import type { Judged } from './bound-volumes.ts';
+import { withBoundVolumes } from './bound-volumes.ts';
 import type { PlacedAddon } from './deletions.ts';
-import { deletionConsents, inheritedBy, leaversOf, someWords } from './deletions.ts';
-import type { ObjectVerdict } from './judge-object.ts';
+import { deletionConsents, inheritedBy, inOrderOfDeletion, leaversOf, someWords } from './deletions.ts';
+import type { ObjectContext } from './judge-object.ts';
 import { judgeObject } from './judge-object.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
 import { fieldId, hookEvents } from './render-chart.ts';
 import type { Rendering } from './rendering.ts';
+import { firstStepOnly, maskedPath } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
 import type { Standing } from './standing.ts';
 import type { Verdict } from './verdict.ts';
@@ -41,11 +45,6 @@ export interface ApplyContext {
   readonly isEarly: boolean;
 }
 
-interface Judged extends ObjectVerdict {
-  readonly object: ApiObject;
-  readonly live: ApiObject | undefined;
-}
-
 export const objectsOf = ({ first, others }: Rendering): readonly ApiObject[] => [...first, ...others];
 export const kindsOfRendering = (rendering: Rendering): readonly string[] => kindsDefinedBy(objectsOf(rendering)).map(kindName);
 
@@ -57,10 +56,25 @@ export function hookWords({ hooks }: Rendering, events: RegExp): readonly string
   });
 }
 
-function judgeObjects({ inputs, record, rendering }: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
+/** What a plan must not show of each object. */
+function secrecyOf({ inputs, record, rendering }: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redact'> {
   const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
+  const [hidesAll, redact] = [hidden.includes('*'), redactorOf(inputs)];
+  return (object) => {
+    const start = fieldId({ object, path: '' });
+    const paths = hidden.filter((id) => id.startsWith(start)).map((id) => id.slice(start.length));
+    return {
+      isHidden: (path) => hidesAll || paths.some((each) => each.startsWith(path)) || maskedPath(path, paths) !== undefined,
+      shownPath: (path, comesOrGoes = false) => maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redact(path)),
+      redact,
+    };
+  };
+}
+
+function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
+  const { rendering } = rendered;
   const random = new Set(rendering.random.map(fieldId));
-  const redact = redactorOf(inputs);
+  const secrecy = secrecyOf(rendered);
   return objectsOf(rendering).map((object) => {
     const ref = refOf(object);
     const run = dryRuns.get(identityOf(ref));
@@ -68,8 +82,7 @@ function judgeObjects({ inputs, record, rendering }: Rendered, { dryRuns, isRunn
       unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
       isAnswerOld: changingKinds.has(kindName(ref)),
       isRandom: (path) => random.has(fieldId({ object: ref, path })),
-      isHidden: (path) => hidden.some((id) => id === '*' || id.startsWith(fieldId({ object: ref, path }))),
-      redact,
+      ...secrecy(ref),
     });
     return { ...verdict, object, live: run?.live };
   });
@@ -79,18 +92,19 @@ function judgeObjects({ inputs, record, rendering }: Rendered, { dryRuns, isRunn
 export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict | undefined {
   const { inputs, record, release, rendering, state, why } = rendered;
   const { name, isNetwork } = inputs.entry;
-  const judged = judgeObjects(rendered, context);
+  const judged = withBoundVolumes(judgeObjects(rendered, context));
   const differs = ({ object, live, change, problem }: Judged): boolean => (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
   if (state === 'suspect' && !judged.some(differs)) return undefined;
   const found = leaversOf(inputs.entry, record, context.live, context.isWanted);
   // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
   const leavers = isNetwork && inputs.entry.type === 'manifests' ? { doomed: [], kept: [...found.doomed.map(({ object }) => object), ...found.kept] } : found;
-  const replaced = judged.flatMap(({ object, live, change }) => (change?.change === 'replace' ? doomedOf(object, live, context.live) : []));
+  const replaced = inOrderOfDeletion(judged.flatMap(({ object, live, change }) => (change?.change === 'replace' ? doomedOf(object, live, context.live) : [])));
   const takeOver = takeOverConsents(rendered, judged);
   const oldHooks = blockingHooks(rendered, context);
   const objects: readonly ObjectChangeJson[] = [...leavingChanges({ doomed: oldHooks, kept: [] }), ...judged.flatMap(({ change }) => change ?? []), ...leavingChanges(leavers)];
   const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
-  const regenerated = release?.wasDeployed === true ? rendering.random.map(({ object, path }) => `${objectWords(object)} ${path}`) : [];
+  const secrecy = secrecyOf(rendered);
+  const regenerated = release?.wasDeployed === true ? [...new Set(rendering.random.map(({ object, path }) => `${objectWords(object)} ${secrecy(object).shownPath(path)}`))] : [];
   const replace: readonly AddonConsent[] =
     replaced.length === 0
       ? []

@@ -11,6 +11,8 @@ export interface ObjectContext {
   readonly isAnswerOld: boolean;
   readonly isRandom: (path: string) => boolean;
   readonly isHidden: (path: string) => boolean;
+  /** The path without keys that may be secret. `comesOrGoes`: only one of the old and the new object has it. */
+  readonly shownPath: (path: string, comesOrGoes?: boolean) => string;
   readonly redact: (text: string) => string;
 }
 
@@ -62,7 +64,7 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
 
 function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts: DryRun['conflicts'], context: ObjectContext): ObjectVerdict {
   const fields = all.filter(({ path }) => !context.isRandom(path));
-  const owners = conflicts.map(({ field, manager }) => `${context.redact(field.replace(/^\./, ''))} from ${manager}`);
+  const owners = [...new Set(conflicts.map(({ field, manager }) => `${context.shownPath(field.replace(/^\./, ''))} from ${manager}`))];
   if (fields.length + owners.length === 0) return {};
   const restarts = isWorkload(object) && all.some(({ path }) => path.startsWith('spec.template.'));
   return {
@@ -70,9 +72,11 @@ function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts:
   };
 }
 
-function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, shownPath, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
   const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redact(`${from} ${to}`) !== `${from} ${to}`;
   // Random fields are usually passwords and keys.
   const isSecretField = (path: string): boolean => (isSecret(object) && /^(data|stringData)/.test(path)) || isHidden(path) || isRandom(path);
-  return shownFields(fields, (field) => isSecretField(field.path) || quotesSecret(field));
+  const some = shownFields(fields, (field) => isSecretField(field.path) || quotesSecret(field));
+  const withShownPath = (field: FieldChangeJson): FieldChangeJson => ({ ...field, path: shownPath(field.path, field.from === undefined || field.to === undefined) });
+  return { ...some, ...(some.fields !== undefined && { fields: some.fields.map(withShownPath) }) };
 }

@@ -1,6 +1,6 @@
 import type { DryRun } from '../../facts/addons/dry-run.ts';
 import type { ApiObject } from '../../model/api-object.ts';
-import { below, itemsOf, textOf } from '../../model/api-object.ts';
+import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
 import { isImmutable } from './judge-object.ts';
 import { hookEvents } from './render-chart.ts';
 import type { Rendering } from './rendering.ts';
@@ -13,16 +13,20 @@ interface OfRelease extends Pick<Standing, 'inputs' | 'release'> {
 /** Matches the events of the hooks that the next revision runs. */
 export const nextEvents = ({ release }: Pick<Standing, 'release'>): RegExp => (release?.wasDeployed === true ? /-upgrade$/ : /-install$/);
 
+/** The Jobs and pods with a fixed name among the hooks of these events, each with its namespace. */
+export function hookJobs({ hooks }: Rendering, events: RegExp, namespace: string): readonly ApiObject[] {
+  return hooks
+    .filter((hook) => isJobOrPod(hook) && textOf(hook.metadata.name) !== '' && hookEvents(hook).some((event) => events.test(event)))
+    .map((hook) => ({ ...hook, metadata: { ...hook.metadata, namespace: textOf(hook.metadata.namespace) || namespace } }));
+}
+
 /** Jobs and pods among the next hooks that Helm does not delete before it runs them. Without a policy, it does. */
 export function lingeringHooks(rendered: OfRelease): readonly ApiObject[] {
   const lingers = (hook: ApiObject): boolean => {
     const policy = textOf(below(hook, 'metadata', 'annotations', 'helm.sh/hook-delete-policy'));
     return policy !== '' && !policy.includes('before-hook-creation');
   };
-  return rendered.rendering.hooks
-    .filter((hook) => ['batch/v1 Job', 'v1 Pod'].includes(`${hook.apiVersion} ${hook.kind}`) && textOf(hook.metadata.name) !== '')
-    .filter((hook) => lingers(hook) && hookEvents(hook).some((event) => nextEvents(rendered).test(event)))
-    .map((hook) => ({ ...hook, metadata: { ...hook.metadata, namespace: textOf(hook.metadata.namespace) || rendered.inputs.entry.namespace } }));
+  return hookJobs(rendered.rendering, nextEvents(rendered), rendered.inputs.entry.namespace).filter(lingers);
 }
 
 /** Whether an earlier run of a hook makes every later revision fail: it has failed, or it cannot take the new fields. */

@@ -16,6 +16,7 @@ import type { AddonConsent } from '../consents/addon-consents.ts';
 import { readInputs } from './addon-inputs.ts';
 import type { SupplyContext } from './addon-supply.ts';
 import { openSupply } from './addon-supply.ts';
+import { afterComparison, rememberComparison } from './comparisons.ts';
 import type { Offline, Prepared } from './entry-about.ts';
 import { offlineProblems, prepare } from './entry-about.ts';
 import { judgeAddons } from './judge-addons.ts';
@@ -26,7 +27,7 @@ import type { Standing } from './standing.ts';
 import { standingOf } from './standing.ts';
 import type { Verdict } from './verdict.ts';
 import type { Owner } from './whole-problems.ts';
-import { movedEntry, objectsLeavingCharts, ownerOf, sharedObjects, unservedObjects } from './whole-problems.ts';
+import { movedEntry, objectsLeavingCharts, ownerOf, secondPlugins, sharedObjects, unservedObjects } from './whole-problems.ts';
 
 export interface AddonRequest extends SupplyContext, Offline {
   readonly entries: readonly AddonEntry[];
@@ -41,6 +42,10 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly builtIn: readonly Owner[];
   readonly architectures: readonly Architecture[];
   readonly encryptsSecrets: boolean;
+  /** Names of add-ons whose removal runs no hooks. */
+  readonly withoutHooks?: readonly string[];
+  /** The folder where plans note that touched objects are still as the file has them. */
+  readonly comparisons?: string;
 }
 
 export interface AddonPlan {
@@ -57,14 +62,14 @@ export interface AddonPlan {
  * more for a takeover. Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
-  const { entries, records, host, workshop, bundle, kubernetes } = request;
+  const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, comparisons } = request;
   const { signal } = workshop;
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
     host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
     Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
   ]);
-  const standings = inputs.map((each) => standingOf(each, recordIn(records, each.entry.name), live));
+  const standings = await Promise.all(inputs.map((each) => afterComparison(comparisons, standingOf(each, recordIn(records, each.entry.name), live))));
   const due = standings.filter(({ state }) => state !== 'current');
   if (due.length > 0) request.onProgress(`rendering ${due.map(({ inputs: { entry } }) => entry.name).join(', ')}`);
   const now = await renderFor(kubernetes, due, live, request);
@@ -73,12 +78,14 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   for (const version of request.upgradesTo) await checkUpgrade(version, standings, live, request);
   const rendered = prepared.flatMap((each) => (each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }]));
   const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
-  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined });
+  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks });
   refuse(verdicts.flatMap(({ problems }) => problems));
+  const unchanged = standings.filter(({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work));
+  await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
   const pins = prepared.flatMap(({ pin }) => pin ?? []);
   return {
     work: verdicts.map(({ work }) => work),
-    changes: verdicts.map((verdict) => ({ ...verdict.change, notes: notesOf(verdict, request) })),
+    changes: verdicts.map((verdict) => ({ ...verdict.change, notes: [...verdict.change.notes, ...notesOf(verdict, request)] })),
     consents: verdicts.flatMap(({ consents }) => consents),
     given: new Map(verdicts.flatMap(({ given }) => given)),
     pins,
@@ -115,6 +122,7 @@ function problemsOf(prepared: readonly Prepared[], live: LiveAddons, request: Ad
     ...sharedObjects([...request.builtIn, ...owners]),
     ...objectsLeavingCharts(request.entries, request.records, owners, live),
     ...prepared.flatMap(movedEntry),
+    ...secondPlugins(request.entries, request.records),
     ...(request.bundle === undefined ? [] : prepared.flatMap((each) => offlineProblems(each, request))),
   ];
 }

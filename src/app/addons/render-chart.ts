@@ -13,6 +13,7 @@ import { ignoringKustomization, withoutIgnored } from './ignored-fields.ts';
 import { changedFields, fieldsIn, withPlainData } from './object-fields.ts';
 import { parseDocuments, parseObjects } from './parse-objects.ts';
 import type { FieldRef, Rendering, RenderTarget } from './rendering.ts';
+import { withoutSecretKeys } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
 import type { Workshop } from './workshop.ts';
 import { complaintOf } from './workshop.ts';
@@ -105,7 +106,7 @@ export async function renderChart(inputs: AddonInputs, target: RenderTarget, wor
     others,
     hooks: templates.filter((object) => hookEvents(object).length > 0),
     random,
-    hidden: other === undefined ? [] : other.exitCode === 0 ? differences(others, final(chart.objectsOf(other))).map(fieldId) : ['*'],
+    hidden: other === undefined ? [] : other.exitCode === 0 ? differences(others, final(chart.objectsOf(other)), withoutSecretKeys).map(fieldId) : ['*'],
     archive,
     withoutIgnored: ignoringKustomization(templates, entry.ignored),
   };
@@ -121,12 +122,14 @@ function dummyOf(secret: string): string {
 }
 
 /** Fields of the first objects that the others do not have with the same value. */
-function differences(objects: readonly ApiObject[], others: readonly ApiObject[]): readonly FieldRef[] {
+function differences(objects: readonly ApiObject[], others: readonly ApiObject[], rewrite: typeof withoutSecretKeys = (paths) => paths): readonly FieldRef[] {
   const byIdentity = new Map(others.map((object) => [identityOf(refOf(object)), object]));
   return objects.flatMap((object) => {
     const other = byIdentity.get(identityOf(refOf(object)));
     if (JSON.stringify(other) === JSON.stringify(object)) return [];
-    return changedFields(fieldsIn(other === undefined ? {} : withPlainData(other)), fieldsIn(withPlainData(object))).map(({ path }) => ({ object: refOf(object), path }));
+    const [theirs, own] = [fieldsIn(other === undefined ? {} : withPlainData(other)), fieldsIn(withPlainData(object))];
+    const paths = changedFields(theirs, own).map(({ path }) => path);
+    return rewrite(paths, theirs, own).map((path) => ({ object: refOf(object), path }));
   });
 }
 

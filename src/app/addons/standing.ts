@@ -3,6 +3,8 @@ import type { LiveAddons, ReleaseFact } from '../../facts/addons/live-addons.ts'
 import type { ListedObject } from '../../facts/addons/object-listing.ts';
 import { identityOf } from '../../model/api-object.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import { sha256 } from '../../util/sha256.ts';
 import type { AddonInputs } from './addon-inputs.ts';
 import { secretsFile } from './addon-inputs.ts';
 
@@ -14,13 +16,27 @@ export interface Standing {
   /** `current`: nothing to apply. `suspect`: somebody has touched its objects, and only a dry run shows whether they differ. */
   readonly state: 'current' | 'suspect' | 'install' | 'upgrade' | 'repair';
   readonly why: string;
+  /** Of a suspect add-on: a digest of its files and of the versions of the touched objects. */
+  readonly suspicion?: string;
 }
+
+export const ONLY_SETTINGS = 'its settings in the cluster file have changed';
 
 export function standingOf(inputs: AddonInputs, record: AddonRecord | undefined, live: LiveAddons): Standing {
   const { name, type, namespace } = inputs.entry;
   const release = type === 'chart' ? live.releases.get(`${namespace}/${name}`) : undefined;
   const [state, why] = stateOf({ inputs, record, release }, live);
-  return { inputs, record, release, state, why };
+  if (state !== 'suspect' || record === undefined) return { inputs, record, release, state, why };
+  const versions = touchedOf(name, record, live).map((now) => [now?.uid ?? '', now?.resourceVersion ?? '']);
+  return { inputs, record, release, state, why, suspicion: sha256(canonicalJson([inputs.digest, release?.revision ?? 0, versions])) };
+}
+
+/** The recorded objects that somebody has touched, as they are now. Undefined for a missing one. */
+function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): readonly (ListedObject | undefined)[] {
+  return objects.flatMap((then) => {
+    const now = live.objects.get(identityOf(then.ref));
+    return hasChanged(addon, then, now) ? [now] : [];
+  });
 }
 
 function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, live: LiveAddons): readonly [Standing['state'], string] {
@@ -35,8 +51,8 @@ function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, l
     if (release.status !== 'deployed') return ['repair', `its release is ${release.status}`];
     if (release.secretsDigest !== secretsFile(inputs).digest) return ['upgrade', 'a secret value has changed'];
   }
-  const isTouched = record.objects.some((then) => hasChanged(entry.name, then, live.objects.get(identityOf(then.ref))));
-  return isTouched ? ['suspect', 'somebody has changed its objects in the cluster'] : ['current', 'its settings in the cluster file have changed'];
+  const isTouched = touchedOf(entry.name, record, live).length > 0;
+  return isTouched ? ['suspect', 'somebody has changed its objects in the cluster'] : ['current', ONLY_SETTINGS];
 }
 
 /**

@@ -2,6 +2,7 @@ import type { AddonRecords } from '../../facts/addons/addon-records.ts';
 import { recordedRefs, recordIn } from '../../facts/addons/addon-records.ts';
 import type { LiveAddons } from '../../facts/addons/live-addons.ts';
 import { releaseKey } from '../../facts/addons/live-addons.ts';
+import type { AddonEntry } from '../../model/addon-entry.ts';
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { isBuiltIn, kindName } from '../../model/api-kinds.ts';
 import { CRD, groupOf, identityOf, objectWords, refOf } from '../../model/api-object.ts';
@@ -60,6 +61,14 @@ export function movedEntry({ inputs: { entry }, record }: Standing): readonly st
     : [
         `${name} is installed as ${about.type === 'chart' ? `a chart in the namespace ${about.namespace}` : 'manifests'}. Remove the entry in one run, and add the new one in the next`,
       ];
+}
+
+/** The entry of a network plugin may leave the file after a handover, but its pods stay. */
+export function secondPlugins(entries: readonly Pick<AddonEntry, 'name' | 'isNetwork'>[], records: AddonRecords): readonly string[] {
+  const wanted = entries.find(({ isNetwork }) => isNetwork)?.name;
+  return Object.entries(records)
+    .filter(([name, { about }]) => about.isNetwork && about.isBootstrapOnly && wanted !== undefined && name !== wanted)
+    .map(([name]) => `${name} is the network plugin, and a running cluster keeps its plugin`);
 }
 
 /** Helm deletes an object that leaves its chart, also if another add-on has taken it meanwhile. */

@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Purpose } from '../flow/purpose.ts';
 
 /** Each takes the name of an add-on, as in `--allow remove-addon=shop`. `--yes` does not include them. */
-export const ADDON_CODES = ['remove-addon', 'take-over', 'replace', 'delete-crds', 'delete-namespaces', 'delete-claims'] as const;
+export const ADDON_CODES = ['remove-addon', 'take-over', 'replace', 'delete-crds', 'delete-namespaces', 'delete-claims', 'skip-hooks'] as const;
 
 export interface AddonConsent {
   readonly code: (typeof ADDON_CODES)[number];
@@ -11,6 +11,11 @@ export interface AddonConsent {
 }
 
 export const isOfAddon = ({ code }: { readonly code: string }): boolean => ADDON_CODES.some((each) => each === code);
+
+/** Names of the add-ons whose delete hooks the user wants to skip. No plan needs this flag, so it is a choice and changes the plan. */
+export function addonsWithoutHooks(purpose: Purpose): readonly string[] {
+  return purpose.kind === 'run' ? purpose.consents.allowed.flatMap(({ code, node }) => (code === 'skip-hooks' ? (node ?? []) : [])) : [];
+}
 
 const flagOf = ({ code, addon }: AddonConsent): string => `--allow ${code}=${addon}`;
 

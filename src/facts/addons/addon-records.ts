@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import { below, itemsOf, textOf } from '../../model/api-object.ts';
+import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { apiList } from '../../shell/api-requests.ts';
 import { listedObjects } from '../observe/listed-objects.ts';
@@ -30,6 +30,8 @@ export interface AddonAbout {
   /** Fields that depend on secret values, or `*`. Plans also hide their old contents. */
   readonly hidden: readonly string[];
   readonly deleteHooks: readonly string[];
+  /** The Jobs and pods among these hooks. Absent if there are none. */
+  readonly deleteJobs?: readonly ObjectRef[];
   /** Objects of a chart that `helm uninstall` leaves, by `identityOf`. It reads only its own record for that, not the annotations in the cluster. */
   readonly outlasting: readonly string[];
 }
@@ -83,6 +85,7 @@ function aboutOf(json: unknown): AddonAbout | undefined {
   if ((type !== 'chart' && type !== 'manifests') || !/^[a-z0-9][a-z0-9-]*$/.test(namespace)) return undefined;
   const is = (key: string): boolean => below(json, key) === true;
   const texts = (key: string): readonly string[] => itemsOf(below(json, key)).map(textOf);
+  const deleteJobs = itemsOf(below(json, 'deleteJobs')).flatMap(jobOf);
   return {
     type,
     namespace,
@@ -95,8 +98,15 @@ function aboutOf(json: unknown): AddonAbout | undefined {
     pinned: texts('pinned'),
     hidden: texts('hidden'),
     deleteHooks: texts('deleteHooks'),
+    ...(deleteJobs.length > 0 && { deleteJobs }),
     outlasting: texts('outlasting'),
   };
+}
+
+function jobOf(json: unknown): readonly ObjectRef[] {
+  const field = (key: string): string => textOf(below(json, key));
+  const ref = { apiVersion: field('apiVersion'), kind: field('kind'), namespace: field('namespace'), name: field('name') };
+  return isJobOrPod(ref) && ref.name !== '' && ref.namespace !== '' ? [ref] : [];
 }
 
 /** Every object that may belong to the add-on. */

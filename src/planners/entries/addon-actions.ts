@@ -1,5 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { CRD } from '../../model/api-object.ts';
+import { CRD, isClaim } from '../../model/api-object.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { AddonWork, ApplyWork, Doomed, RemoveWork } from './addon-work.ts';
@@ -39,14 +39,15 @@ function needsPrivileges({ entry: { isPrivileged, isNetwork, namespace }, pendin
 function application(work: ApplyWork): readonly Action[] {
   const { name: addon, entry, about, pending, first, forces, isEarly } = work;
   const place = { namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds };
-  const absent = (doomed: Doomed, unlessApplied: boolean): Action => ({ kind: 'addon-object-absent', addon, ...place, ...doomed, unlessApplied });
+  const absent = (doomed: Doomed, unlessApplied: boolean): Action<'addon-object-absent'> => ({ kind: 'addon-object-absent', addon, ...place, ...doomed, unlessApplied });
+  const podsIn = (namespace: string | undefined): readonly string[] => pending.filter((ref) => ref.kind === 'Pod' && ref.namespace === namespace).map(({ name }) => name);
   const apply = (input: 'first' | 'objects', crds: readonly string[]): Action => ({ kind: 'addon-objects', addon, ...place, objects: addonSlot(addon, input), forces, crds });
   const crds = first.filter(({ kind }) => kind === CRD).map(({ name }) => name);
   // The pods of a network plugin may need nodes that have not joined yet.
   const manifests = [...(work.hasOthers ? [apply('objects', [])] : []), ...(isEarly ? [] : readyActions(work))];
   return [
     { kind: 'addon-begun', addon, about, pending, namespace: needsPrivileges(work) ? 'privileged' : 'plain' },
-    ...work.replaced.map((doomed) => absent(doomed, false)),
+    ...work.replaced.map((doomed) => ({ ...absent(doomed, false), ...(isClaim(doomed.object) && { ownPods: podsIn(doomed.object.namespace) }) })),
     ...(first.length === 0 ? [] : [apply('first', crds)]),
     ...(entry.type === 'chart' ? [release(work)] : manifests),
     ...work.pruned.map((doomed) => absent(doomed, true)),
@@ -69,9 +70,10 @@ function release({ name, entry, isEarly, forces, takesOver, withoutIgnored }: Ap
   };
 }
 
-function removal({ name: addon, about, pending, doomed, beforeHelm, crds }: RemoveWork): readonly Action[] {
+function removal({ name: addon, about, pending, doomed, beforeHelm, crds, skipsHooks }: RemoveWork): readonly Action[] {
   const place = { namespace: about.namespace, deadlineSeconds: REMOVAL_SECONDS };
   const deletions = doomed.map((each): Action => ({ kind: 'addon-object-absent', addon, ...place, ...each, unlessApplied: false }));
-  const uninstall: readonly Action[] = about.type === 'chart' ? [{ kind: 'helm-release-absent', release: addon, ...place, crds }] : [];
+  const hooks = about.deleteHooks.length > 0 && { hooks: { run: !skipsHooks, jobs: about.deleteJobs ?? [] } };
+  const uninstall: readonly Action[] = about.type === 'chart' ? [{ kind: 'helm-release-absent', release: addon, ...place, crds, ...hooks }] : [];
   return [{ kind: 'addon-begun', addon, about, pending }, ...deletions.slice(0, beforeHelm), ...uninstall, ...deletions.slice(beforeHelm)];
 }

@@ -48,6 +48,7 @@ export interface RemoveWork extends Work {
   /** How many of them go before Helm uninstalls the release. */
   readonly beforeHelm: number;
   readonly crds: readonly string[];
+  readonly skipsHooks: boolean;
 }
 
 /** Changes only the record. `forget` deletes it, and leaves the objects to their new owner. */
