@@ -23,10 +23,14 @@ function isAddressRange(text: string): boolean {
   return [address, last].every(isIPv4Address) || [address, last].every(isIPv6);
 }
 
+const IDENTITY = /^(apiVersion|kind|metadata(\.name|\.namespace)?)$/;
+
 const ignored = z.strictObject({
   kind: z.string().describe('kind of the objects, such as Deployment'),
   name: z.string().optional().describe('name of one object. By default, all of that kind'),
-  fields: z.array(keys).describe('keys with dots between them, such as spec.replicas. A list on the way stands for all its items'),
+  fields: z
+    .array(keys.refine((text) => !IDENTITY.test(text), { error: 'addon-ignore-identity' satisfies ProblemCode }))
+    .describe('keys with dots between them, such as spec.replicas. A list on the way stands for all its items'),
 });
 
 const common = {

@@ -31,6 +31,8 @@ export function meantKey(path: DocumentPath, raw: unknown): MeantKey {
   const known = keysAt(clusterFileSchema, around);
   const slip = known.find((candidate) => editDistance(key.toLowerCase(), candidate.toLowerCase()) <= 1);
   if (slip !== undefined) return { meant: slip, fix: `write ${slip}` };
+  // The nearest key of this name would switch another add-on.
+  if (key === 'enabled' && around[1] === 'addons' && around.length > 2) return { fix: 'remove it; an add-on is installed as long as it is in the file' };
   return meantElsewhere(key, around, raw) ?? alikeHere(key, around, known);
 }
 

@@ -16,9 +16,18 @@ function without(value: unknown, [step, ...rest]: Place): unknown {
   return Object.fromEntries(Object.entries(value).flatMap(([key, inner]) => (key !== step ? [[key, inner]] : rest.length === 0 ? [] : [[key, without(inner, rest)]])));
 }
 
+const isAbout = (object: ApiObject, { kind, name = object.metadata.name }: IgnoredFields): boolean => kind === object.kind && name === object.metadata.name;
+
+/** Notes for a plan about items of `ignore` that match no object. After such a typo, `apply` would take the fields from their owner. */
+export function idleIgnores(objects: readonly ApiObject[], ignored: readonly IgnoredFields[]): readonly string[] {
+  return ignored
+    .filter((each) => !objects.some((object) => isAbout(object, each)))
+    .map(({ kind, name }) => `ignore has no effect for ${kind}${name === undefined ? '' : ` ${name}`}, because the add-on has no such object`);
+}
+
 /** The object without its ignored fields, and where they were. */
 function strip(object: ApiObject, ignored: readonly IgnoredFields[]): { readonly object: ApiObject; readonly places: readonly Place[] } {
-  const paths = ignored.filter(({ kind, name = object.metadata.name }) => kind === object.kind && name === object.metadata.name).flatMap((each) => each.paths);
+  const paths = ignored.filter((each) => isAbout(object, each)).flatMap((each) => each.paths);
   let rest: unknown = object;
   const places = paths.flatMap((path) => {
     const found = placesOf(rest, path);

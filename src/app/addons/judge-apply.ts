@@ -16,6 +16,7 @@ import type { Judged } from './bound-volumes.ts';
 import { withBoundVolumes } from './bound-volumes.ts';
 import type { PlacedAddon } from './deletions.ts';
 import { deletionConsents, inheritedBy, inOrderOfDeletion, leaversOf, someWords } from './deletions.ts';
+import { idleIgnores } from './ignored-fields.ts';
 import type { ObjectContext } from './judge-object.ts';
 import { judgeObject } from './judge-object.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
@@ -111,7 +112,15 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
       : [{ code: 'replace', addon: name, why: `fields that cannot change differ, so these are deleted and made again: ${someWords(replaced.map(({ object }) => object))}` }];
   return {
     work,
-    change: { name, operation: work.operation, why, objects, regenerated, hooks: hookWords(rendering, nextEvents(rendered)), notes: [] },
+    change: {
+      name,
+      operation: work.operation,
+      why,
+      objects,
+      regenerated,
+      hooks: hookWords(rendering, nextEvents(rendered)),
+      notes: idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored),
+    },
     consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed], context.live)],
     problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
     given: givenOf(rendered),

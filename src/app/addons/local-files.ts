@@ -10,7 +10,7 @@ import { parseDocuments } from './parse-objects.ts';
 /** By absolute path, in the order of the paths. */
 export type Files = ReadonlyMap<string, Buffer>;
 
-const KUSTOMIZATIONS = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+export const KUSTOMIZATIONS = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 const MANIFEST = /\.(ya?ml|json)$/;
 /** Far above any chart. More means that the path names another folder. */
 const LARGEST_BYTES = 64 * 1024 * 1024;
@@ -31,6 +31,8 @@ class Reader {
 
   /** `takes` chooses among the entries of folders. `above`: the real paths of the folders that lead here. */
   async add(path: string, takes: (name: string, isFolder: boolean) => boolean, above: readonly string[] = []): Promise<void> {
+    // Editors leave hidden links that lead nowhere.
+    if (above.length > 0 && !takes(basename(path), true) && !takes(basename(path), false)) return;
     const found = await this.#attempt(path, () => stat(path));
     if (above.length > 0 && !takes(basename(path), found.isDirectory())) return;
     if (found.isDirectory()) {

@@ -1,23 +1,42 @@
-import type { Tags } from 'yaml';
-import { parseAllDocuments } from 'yaml';
+import type { Document, ScalarTag, Tags } from 'yaml';
+import { isMap as isMapNode, isScalar, parseAllDocuments } from 'yaml';
 import type { ApiObject } from '../../model/api-object.ts';
 import { below, CRD, isMap, itemsOf, textOf } from '../../model/api-object.ts';
 import { invalidAddon } from './addon-error.ts';
 
 /** Kubernetes and Helm read YAML 1.1, where 0644 is octal and `yes` is true. They keep dates and times as text. */
-const likeKubernetes = (tags: Tags): Tags => tags.filter((tag) => typeof tag === 'string' || !(tag.tag.endsWith(':timestamp') || tag.format === 'TIME'));
+function likeKubernetes(tags: Tags): Tags {
+  const kept = tags.filter((tag) => typeof tag === 'string' || !(tag.tag.endsWith(':timestamp') || tag.format === 'TIME'));
+  return [...kept.map((tag) => (typeof tag !== 'string' && tag.collection === undefined && /:(int|float)$/.test(tag.tag) ? onlyFinite(tag) : tag)), NEW_OCTAL];
+}
+
+/** The library takes `.`, `e2` and `12e45678` for numbers, and JSON would turn them into null. */
+function onlyFinite(tag: ScalarTag): ScalarTag {
+  const resolve: ScalarTag['resolve'] = (text, ...rest) => {
+    const read = tag.resolve(text, ...rest);
+    return Number.isFinite(isScalar(read) ? read.value : read) ? read : text;
+  };
+  return { ...tag, resolve };
+}
+
+const NEW_OCTAL: ScalarTag = { tag: 'tag:yaml.org,2002:int', default: true, test: /^0o[0-7]+$/, resolve: Number };
 
 interface Origin {
   readonly addon: string;
   /** For errors. */
   readonly file: string;
+  /** Nothing has read it before, so it may lack a `---`. The first of the two objects would silently be lost. */
+  readonly isHandWritten?: true;
 }
 
 /** The documents that are not empty. Errors name only the line, because its text may be a secret. */
-export function parseDocuments(text: string, { addon, file }: Origin): readonly unknown[] {
+export function parseDocuments(text: string, { addon, file, isHandWritten }: Origin): readonly unknown[] {
   return parseAllDocuments(text, { version: '1.1', customTags: likeKubernetes, uniqueKeys: false, logLevel: 'silent' }).flatMap((document) => {
     const [error] = document.errors;
     if (error !== undefined) throw invalidAddon(addon, `${file} is not YAML at line ${error.linePos?.[0].line ?? 1} (${error.code.toLowerCase().replaceAll('_', ' ')})`);
+    const second = isHandWritten && secondKindIn(document);
+    if (second !== undefined)
+      throw invalidAddon(addon, `${file} has a second kind at line ${text.slice(0, second).split('\n').length}`, { hint: 'write a line with --- between two objects' });
     try {
       const value: unknown = document.toJS();
       return value === null ? [] : [value];
@@ -25,6 +44,11 @@ export function parseDocuments(text: string, { addon, file }: Origin): readonly 
       throw invalidAddon(addon, `${file} has aliases that cannot be resolved`, { cause });
     }
   });
+}
+
+/** The offset in the text. */
+function secondKindIn({ contents }: Document.Parsed): number | undefined {
+  return (isMapNode(contents) ? contents.items : []).filter(({ key }) => isScalar(key) && key.value === 'kind')[1]?.key.range[0];
 }
 
 /** Throws `addon-invalid` unless every document is an object or a list of objects. */

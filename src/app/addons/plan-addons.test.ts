@@ -5,9 +5,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { NOTHING_LIVE } from '../../facts/addons/live-addons.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { fullImageName } from '../../model/image-name.ts';
+import { addonSlot } from '../../planners/entries/addon-work.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { checkAddonConsents } from '../consents/addon-consents.ts';
+import { addonsWithoutHooks, checkAddonConsents } from '../consents/addon-consents.ts';
+import { checkConsents } from '../consents/check-consents.ts';
 import { PREVIEW } from '../flow/purpose.ts';
 import { backedUpFiles } from './backed-up-files.ts';
 import { deletionConsents } from './deletions.ts';
@@ -92,6 +94,13 @@ describe('a plan is refused for', () => {
     ['a number that would lose digits', ONE, { 'a/x.yaml': object('example.com/v1', 'Cart', 'id: 9223372036854775807') }, 'more than 15 digits'],
     ['a remote base', ONE, { 'a/kustomization.yaml': 'resources: [https://example.com/base]' }, 'is not on your workstation'],
     ['a removed API', ONE, { 'a/x.yaml': object('policy/v1beta1', 'PodDisruptionBudget') }, 'policy/v1beta1, which Kubernetes 1.36.3 does not serve'],
+    ['a wrong API group', ONE, { 'a/x.yaml': object('app/v1', 'Deployment') }, 'app/v1, which Kubernetes 1.36.3 does not serve'],
+    ['a wrong kind', ONE, { 'a/x.yaml': object('apps/v1', 'Deploymnet') }, 'Kubernetes 1.36.3 has no kind Deploymnet in apps/v1'],
+    ['two objects without --- between them', ONE, { 'a/x.yaml': object('v1', 'Secret') + object('v1', 'ConfigMap') }, 'has a second kind at line 6'],
+    ['the cluster file', '{ manifests: { a: { path: . } } }', { 'cluster.yaml': clusterText() }, 'cluster.yaml is a file of kubewright'],
+    ['a chart as manifests', ONE, { 'a/Chart.yaml': 'apiVersion: v2' }, 'belongs to a chart'],
+    ['a kustomization in a subfolder', ONE, { 'a/base/kustomization.yaml': 'resources: []' }, 'is a kustomization'],
+    ['a file that SOPS has encrypted', ONE, { 'a/x.yaml': object('v1', 'Secret', 'sops: { mac: x }') }, 'is encrypted with SOPS'],
     ['an image that the bundle lacks', ONE, { 'a/x.yaml': pod('image: "web:1"') }, 'the bundle lacks the image docker.io/library/web:1', offline],
     ['an image that is always pulled', ONE, { 'a/x.yaml': pod('image: web') }, 'imagePullPolicy: Always', { ...offline, ownImages: ['docker.io/library/web:latest'] }],
   ])('%s', async (...[, addons, files, words, changes]) => {
@@ -136,9 +145,47 @@ it('CRDs, namespaces and claims each need their own --allow', () => {
   expect(run(needed.map(({ code }) => ({ code, node: 'shop' })))).not.toThrow();
 });
 
+it('--allow skip-hooks needs the name of the add-on', () => {
+  const consents = { allowed: [{ code: 'skip-hooks', node: 'shop' }, { code: 'skip-hooks' }, { code: 'remove-addon', node: 'other' }] };
+  expect(() => checkConsents({ nodes: [] }, consents)).not.toThrow();
+  expect([addonsWithoutHooks({ kind: 'run', consents }), addonsWithoutHooks(PREVIEW)]).toEqual([['shop'], []]);
+});
+
 it('manifests are read as Kubernetes reads them', () => {
   const [read] = parseObjects(object('v1', 'Pod', 'spec: { mode: 0644, enabled: yes, day: 2026-01-31, time: 12:30, sign: = }'), { addon: 'a', file: 'x' });
   expect(read?.['spec']).toEqual({ mode: 420, enabled: true, day: '2026-01-31', time: '12:30', sign: '=' });
+});
+
+it.each([
+  ['.', '.'],
+  ['e2', 'e2'],
+  ['12e45678', '12e45678'],
+  ['0x_', '0x_'],
+  ['0o17', 15],
+  ['1.50', 1.5],
+  ['1e3', 1000],
+])('the plain value %s is read as %j, as Kubernetes does', (written, read) => {
+  expect(parseObjects(object('v1', 'Pod', `value: ${written}`), { addon: 'a', file: 'x' })[0]?.['value']).toBe(read);
+});
+
+it('an object from kubectl get loses the fields of its old cluster', async () => {
+  const exported = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: one, uid: u1, resourceVersion: "5", generation: 2, creationTimestamp: null, managedFields: [{}] }';
+  const { given } = await plan(entriesOf(ONE, { 'a/x.yaml': exported }).entries);
+  expect(JSON.parse(String(given.get(addonSlot('a', 'objects').slot)))).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'one', namespace: 'default' } });
+});
+
+it("an editor's hidden link is ignored, but no other broken link", async () => {
+  const { entries, file } = entriesOf(ONE, { 'a/x.yaml': CRD });
+  symlinkSync('nowhere', join(dirname(file), 'a', '.#x.yaml'));
+  expect((await plan(entries)).work).toHaveLength(1);
+  symlinkSync('nowhere', join(dirname(file), 'a', 'shared'));
+  await expect(plan(entries)).rejects.toThrow('shared cannot be read');
+});
+
+it('the plan names an item of ignore that matches no object', async () => {
+  const ignore = ['kind: pod', 'kind: Pod', 'kind: Pod, name: two'].map((objects) => `{ ${objects}, fields: [spec.priority] }`).join(', ');
+  const { changes } = await plan(entriesOf(`{ manifests: { a: { path: a, ignore: [${ignore}] } } }`, { 'a/x.yaml': pod('image: "web:1"') }).entries);
+  expect(changes[0]?.notes).toEqual(['ignore has no effect for pod, because the add-on has no such object', expect.stringContaining('for Pod two,')]);
 });
 
 it('a backup gets local charts, values and the bases of kustomizations, and no secret values', async () => {

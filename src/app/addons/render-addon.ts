@@ -6,6 +6,7 @@ import type { AddonInputs } from './addon-inputs.ts';
 import { withoutIgnored } from './ignored-fields.ts';
 import { kustomizationIn } from './local-files.ts';
 import { withPlainData } from './object-fields.ts';
+import { parseManifests, withoutServerFields } from './parse-manifests.ts';
 import { hasRoundedNumber, parseObjects } from './parse-objects.ts';
 import { renderChart } from './render-chart.ts';
 import type { Rendering, RenderTarget } from './rendering.ts';
@@ -33,7 +34,7 @@ async function renderManifests(inputs: AddonInputs, target: RenderTarget, worksh
   const written = await manifestsOf(inputs, workshop);
   if (written.some(hasRoundedNumber)) throw invalidAddon(name, 'a number in its objects has more than 15 digits', { hint: 'write it in quotes' });
   const kinds = [...kindsDefinedBy(written), ...target.kinds];
-  const all = written.map((object) => placed(withoutIgnored(withPlainData(object), ignored), namespace, kinds));
+  const all = written.map((object) => placed(withoutIgnored(withPlainData(withoutServerFields(object)), ignored), namespace, kinds));
   return {
     version: '',
     first: all.filter(comesFirst),
@@ -47,7 +48,7 @@ async function renderManifests(inputs: AddonInputs, target: RenderTarget, worksh
 async function manifestsOf({ entry: { name: addon, from }, files, remote }: AddonInputs, workshop: Workshop): Promise<readonly ApiObject[]> {
   if (from.at === 'preset') return from.objects as readonly ApiObject[];
   if (from.at !== 'local') return parseObjects((await remote?.bytes())?.toString('utf8') ?? '', { addon, file: 'the downloaded file' });
-  if ((await kustomizationIn(from.path)) === undefined) return [...files].flatMap(([file, bytes]) => parseObjects(bytes.toString('utf8'), { addon, file }));
+  if ((await kustomizationIn(from.path)) === undefined) return [...files].flatMap(([file, bytes]) => parseManifests(bytes, addon, file));
   const result = await workshop.run('kubectl', ['kustomize', from.path]);
   if (result.exitCode !== 0) throw invalidAddon(addon, `the kustomization in ${from.path} cannot be built`, { details: complaintOf(result) });
   return parseObjects(result.stdout, { addon, file: 'the built kustomization' });

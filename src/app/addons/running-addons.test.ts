@@ -88,7 +88,15 @@ describe('a secret value', () => {
     ['the name of an item', (key) => ({ users: [{ name: key }] }), '.users[name="Old.77"].name', 'users[(hidden)]'],
   ])('stays out of the plan and the record as %s, and so does the old one', async (_name, fieldsOf, conflict, path) => {
     const { changes, work } = await rotation(fieldsOf, { key: 'N.88' }, conflict);
-    expect(changes[0]?.objects).toMatchObject([{ fields: [{ path, to: '(hidden)' }, { path, from: '(hidden)' }], owners: [`${path} from kubectl`] }]);
+    expect(changes[0]?.objects).toMatchObject([
+      {
+        fields: [
+          { path, to: '(hidden)' },
+          { path, from: '(hidden)' },
+        ],
+        owners: [`${path} from kubectl`],
+      },
+    ]);
     expect(JSON.stringify([changes, work[0]?.about])).not.toMatch(/\.(77|88|11)/);
   });
 

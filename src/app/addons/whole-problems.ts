@@ -41,12 +41,17 @@ export function sharedObjects(owners: readonly Owner[]): readonly string[] {
   );
 }
 
-/** Objects of Kubernetes' own groups in a version that this release does not serve. */
+/** Objects of Kubernetes' own groups in a version that this release does not serve. No CRD can add a group without a dot. */
 export function unservedObjects(name: string, rendering: Rendering, { kubernetes, kinds }: { readonly kubernetes: string; readonly kinds: readonly ApiKind[] }): readonly string[] {
   const served = new Set(kinds.map(kindName));
+  const why = ({ apiVersion, kind }: ObjectRef): string =>
+    kinds.some((each) => each.apiVersion === apiVersion) && !kinds.some((each) => each.kind === kind)
+      ? `cannot be applied, because Kubernetes ${kubernetes} has no kind ${kind} in ${apiVersion}`
+      : `has the apiVersion ${apiVersion}, which Kubernetes ${kubernetes} does not serve`;
   return [...objectsOf(rendering), ...rendering.hooks]
-    .filter((object) => isBuiltIn(object) && !served.has(kindName(object)))
-    .map((object) => `${name}: ${objectWords(refOf(object))} has the apiVersion ${object.apiVersion}, which Kubernetes ${kubernetes} does not serve`);
+    .map(refOf)
+    .filter((ref) => (isBuiltIn(ref) || !groupOf(ref).includes('.')) && !served.has(kindName(ref)))
+    .map((ref) => `${name}: ${objectWords(ref)} ${why(ref)}`);
 }
 
 /** Changes of an entry that would leave its old objects behind. */

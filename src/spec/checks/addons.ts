@@ -48,6 +48,7 @@ function sourceFindings(entry: Placed): readonly SpecFinding[] {
 
 function manifestsProblem({ written: { path, url }, isPreset }: Placed): string | undefined {
   if (path !== undefined && url !== undefined) return 'has both path and url';
+  if (path?.includes('://') === true) return 'has a URL as its path';
   return path === undefined && url === undefined && !isPreset ? 'has neither path nor url' : undefined;
 }
 
@@ -62,11 +63,18 @@ function chartProblem({ written: { chart, repository, version }, isPreset }: Pla
   return version === undefined ? undefined : 'has a version, but no repository';
 }
 
+function whyUnknown(need: string, names: readonly string[]): string {
+  const ofPreset = Object.values(presetNames((key) => key === need))
+    .flat()
+    .filter((name) => names.includes(name));
+  return ofPreset.length === 0 ? 'which is not in the file' : `but that preset has the ${ofPreset.length === 1 ? 'entry' : 'entries'} ${ofPreset.join(' and ')}`;
+}
+
 function needsFindings(entry: Placed, all: readonly Placed[], names: readonly string[]): readonly SpecFinding[] {
   const path = [...entry.path, 'needs'];
   const unknown = entry.needs.filter((need) => !names.includes(need));
   return [
-    ...unknown.map((need): SpecFinding => ({ code: 'addon-needs', path, message: `${entry.name} needs ${shown(need)}, which is not in the file` })),
+    ...unknown.map((need): SpecFinding => ({ code: 'addon-needs', path, message: `${entry.name} needs ${shown(need)}, ${whyUnknown(need, names)}` })),
     ...(neededBy([entry], all).has(entry.name) ? [{ code: 'addon-needs', path, message: `${entry.name} needs itself, directly or through others` } as const] : []),
   ];
 }

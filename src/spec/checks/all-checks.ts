@@ -1,4 +1,5 @@
 import { checkAddons } from './addons.ts';
+import { checkLoadBalancer } from './load-balancer.ts';
 import { checkNodeAddresses } from './addresses-in-settings.ts';
 import type { Check } from './check.ts';
 import { checkConfigurationFields } from './configuration-fields.ts';
@@ -56,4 +57,5 @@ export const allChecks: readonly Check[] = [
   checkDistribution,
   checkSecrets,
   checkAddons,
+  checkLoadBalancer,
 ];
