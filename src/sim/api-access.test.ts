@@ -122,6 +122,20 @@ describe('the address for people', () => {
     expect(await stepsFor(world, wanted)).toEqual([]);
   });
 
+  it.each(['c.example.com', undefined])('leaves no name of a failed run in the certificates, if the next file has %s', async (external) => {
+    const world = running();
+    const own = NAMES.map((node) => namesOn(world, node));
+    const between = { ...entry, endpoint: { ...entry.endpoint, external: 'b.example.com' }, files: { ...files, auditPolicy: policy('Wrong') } };
+    const broken = clusterOf(between).wide.files?.find(({ key }) => key === 'auditPolicy')?.path ?? '';
+    world.obstacleTo = (text) => (text.includes(broken) ? 'unknown level' : undefined);
+    expect((await apply(world, between)).failed).toEqual(['cp-1/kube-apiserver']);
+    expect(namesOn(world, 'cp-1')).toContain('b.example.com');
+    const wanted = { ...entry, endpoint: { ...entry.endpoint, external } };
+    expect((await apply(world, wanted)).failed).toEqual([]);
+    expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(own.map((names) => names.concat(external ?? []).toSorted()));
+    expect(await stepsFor(world, wanted)).toEqual([]);
+  });
+
   it('can be an external one, which comes, changes and goes without a restart', async () => {
     const world = running();
     const own = NAMES.map((node) => namesOn(world, node));

@@ -5,6 +5,7 @@ import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { addressInRange } from '../../model/ranges.ts';
 import type { NodeContext } from '../../model/cluster.ts';
+import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
@@ -12,8 +13,11 @@ import { nodeText } from '../documents/shared-text.ts';
 import type { Planning } from '../deploy/planning.ts';
 import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
 import { goal } from '../board/step-types.ts';
+import { fileOfNode } from '../machine/file-of-node.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
+/** The names that the certificate of this node may have from a cluster file, one in each line. */
+const GIVEN_NAMES = `${CONFIG_DIR}/certificate-names`;
 
 /**
  * Drafts a new serving certificate for an API server that lacks names of the file, or has names that were removed from the file. The API server loads it without a restart. Names
@@ -23,7 +27,7 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
   const { board, wide } = planning;
   const { node } = context;
   const hostId = hostIdOfNode(context);
-  board.look({ probe: 'certificate', path: CERTIFICATE }, { probe: 'file', path: CERTIFICATE, text: false });
+  board.look({ probe: 'certificate', path: CERTIFICATE }, { probe: 'file', path: CERTIFICATE, text: false }, { probe: 'file', path: GIVEN_NAMES, text: true });
   if (joinStateOf(planning, context) !== 'joined') return;
   const file = board.read(hostId, fileKey(CERTIFICATE));
   const now = board.read(hostId, certificateKey(CERTIFICATE));
@@ -44,7 +48,10 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
     config: board.texts.add(certificateConfig(planning, context, names)),
     shownAt: `${node.address.openFor(node.name)}:${API_SERVER_PORT}`,
   });
-  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { hostId }, actions: [action] });
+  // The list comes first and keeps the names that go, so it covers the old and the new certificate.
+  const given = [...wide.certSANs.map(canonicalIPv6), ...removed].map((name) => `${name}\n`).join('');
+  const list = goal(fileOfNode(planning, context, { path: GIVEN_NAMES, mode: '644', text: `# Written by kubewright.\n${given}` }));
+  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { hostId }, actions: [list, action] });
 }
 
 function titleOf(missing: readonly string[], removed: readonly string[]): string {
@@ -54,12 +61,15 @@ function titleOf(missing: readonly string[], removed: readonly string[]): string
 }
 
 /**
- * The names that only the last file had. kubeadm's ClusterConfiguration has the names of the last file until all control planes have new certificates. The names that kubeadm
- * gives every certificate cannot be removed.
+ * The names that only earlier files had. kubeadm's ClusterConfiguration has the names of the last file that reached all control planes. Only the node's own list has those of an
+ * interrupted run. The names that kubeadm gives every certificate cannot be removed.
  */
-function removedNames({ board, wide }: Planning, { node }: NodeContext): readonly string[] {
+function removedNames({ board, wide }: Planning, context: NodeContext): readonly string[] {
+  const { node } = context;
   const ofKubeadm = [node.name, node.address.openFor(node.name), wide.endpoint.host, addressInRange(wide.network.serviceCIDR, 1)];
-  const now = (heldConfiguration(board)?.apiServer?.certSANs ?? []).map(canonicalIPv6);
+  const list = board.read(hostIdOfNode(context), fileKey(GIVEN_NAMES));
+  const given = list?.type === 'file' ? (list.text ?? '').split('\n') : [];
+  const now = [...new Set([...(heldConfiguration(board)?.apiServer?.certSANs ?? []).map(canonicalIPv6), ...given])];
   return now.filter((name) => !wide.certSANs.some((wanted) => canonicalIPv6(wanted) === name) && !ofKubeadm.some((own) => own === name) && !/^kubernetes(\.|$)/.test(name));
 }
 
