@@ -4,11 +4,16 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { SimWorld } from './sim-world.ts';
 
 const single = plainEntry.nodes.filter(({ name }) => ['cp-1', 'w-1'].includes(name));
-const entry: ClusterEntry = { ...plainEntry, nodes: single.map((node) => ({ ...node, ipv6Address: `2001:db8::${node.address.split('.').at(-1)}` })) };
+const dual = (nodes: ClusterEntry['nodes']): ClusterEntry => ({
+  ...plainEntry,
+  nodes: nodes.map((node) => ({ ...node, ipv6Address: `2001:db8::${node.address.split('.').at(-1)}` })),
+});
+const entry = dual(single);
 const cluster = clusterOf(entry);
 const world = new SimWorld(cluster, new VirtualClock());
 let texts: readonly string[];
@@ -40,3 +45,19 @@ it('rejects a file that gives up the second family', async () => {
     details: expect.arrayContaining([expect.stringContaining('ranges of a running cluster cannot change')]),
   });
 });
+
+it('grows to three control planes, and replaces the first one', async () => {
+  const three = plainEntry.nodes.filter(({ name, role }) => role === 'control-plane' || name === 'w-1');
+  const all = [...three, { ...three[0]!, name: 'cp-4', address: '10.0.0.14' }];
+  const grown = copyWorld(world, clusterOf(dual(all)));
+  for (const nodes of [three, all.slice(1)]) {
+    const wanted = loadedOf(clusterOf(dual(nodes)));
+    expect((await applyOn(grown, wanted)).outcome?.failed).toEqual([]);
+    expect((await planOn(grown, wanted)).plan.steps).toEqual([]);
+  }
+  expect(
+    Object.values(grown.cluster!.nodes)
+      .map(({ internalIPs }) => String(internalIPs[1]))
+      .toSorted(),
+  ).toEqual(['12', '13', '14', '21'].map((last) => `2001:db8::${last}`));
+}, 60_000);

@@ -87,10 +87,10 @@ function addLearner(world: SimWorld, cluster: SimCluster, { advertiseAddress, na
 
 const knownMembers = ({ members }: SimCluster): readonly string[] => members.filter(({ name }) => name !== '').map(({ name, peerURL }) => `${name}=${peerURL}`);
 
-/** Whether a member may connect from an address that its certificate lacks. Others reject it then (etcd, checkCertSAN). */
+/** Whether a member may connect from an address that its certificate lacks. Others reject it then (etcd, checkCertSAN). Members connect only over IPv4. */
 function isRejected({ facts }: SimMachine): boolean {
   const certificate = facts.certificates[ETCD_PEER_CERTIFICATE];
-  return facts.addresses.some(({ address }) => certificate?.addresses.includes(address) !== true);
+  return facts.addresses.some(({ address }) => !address.includes(':') && certificate?.addresses.includes(address) !== true);
 }
 
 function promote(world: SimWorld, machine: SimMachine, cluster: SimCluster): void {
