@@ -11,14 +11,25 @@ function originOf({ from, where }: Source): string {
   return from === 'node' || from === 'pool' ? `${where} (${from})` : where;
 }
 
+/** The part of a name below the key, or else its last part. That one is in brackets if it has dots of its own, like `["vm.swappiness"]`. */
+function shortName(name: string, key: string): string {
+  if (name.startsWith(`${key}.`)) return name.slice(key.length + 1);
+  if (name.startsWith(`${key}[`)) return name.slice(key.length);
+  return /\["([^"]+)"\]$/.exec(name)?.[1] ?? name.slice(name.lastIndexOf('.') + 1);
+}
+
+/** A text, such as that of a file, keeps its lines. */
+function rowsOf(name: string, text: string, origin: string): readonly (readonly string[])[] {
+  const lines = text.trimEnd().split('\n');
+  return lines.map((line, index) => (index === 0 ? [name, line, origin] : ['', line, '']));
+}
+
 /** A key of the cluster file for people. Ends with a newline. */
 export function renderKey({ key, type, description, keys, node, values, notes }: KeyJson, paint: Paint): string {
   const head = `${paint.bold(key)} (${type})\n${description === '' ? '' : `  ${description}\n`}`;
-  const short = (name: string): string =>
-    name.startsWith(`${key}.`) ? name.slice(key.length + 1) : name.slice(name.startsWith(`${key}[`) ? key.length : key.lastIndexOf('.') + 1);
   const rows = values.flatMap((value) => [
-    [short(value.key), shown(value.value), originOf(value)],
-    ...value.overrides.map((other) => ['', `replaces ${shown(other.value)}`, originOf(other)]),
+    ...rowsOf(shortName(value.key, key), shown(value.value), originOf(value)),
+    ...value.overrides.flatMap((other) => rowsOf('', `replaces ${shown(other.value)}`, originOf(other))),
   ]);
   const below = keys.map(({ name, description: words }) => [name, words]);
   return [

@@ -26,6 +26,7 @@ spec:
     - { name: w-1, address: 10.0.0.21, pool: big, taints: ['c:NoExecute'], kubelet: { config: { maxPods: 50 } } }
   kubeProxy: { mode: ipvs }
   addons: { loadBalancer: { addresses: [10.0.0.240/28] } }
+  registries: { docker.io: { mirrors: ['https://m.example.com'] } }
 `,
 );
 
@@ -45,6 +46,9 @@ it.each([
   ['apiServer.extraArgs.advertise-address', 'cp-1', ['10.0.0.11 default kubeadm']],
   ['scheduler.extraArgs.bind-address', 'cp-1', ['0.0.0.0 derived spec.monitoring.exposeMetrics over 127.0.0.1']],
   ['scheduler.extraArgs.bind-address', 'w-1', []],
+  ['registries.docker.io.mirrors', undefined, ['https://m.example.com cluster FILE:16']],
+  ['registries.docker.io', undefined, ['https://m.example.com cluster FILE:16']],
+  ['files.authentication.content', undefined, []],
   ['kubeProxy.config.ipvs.strictARP', undefined, ['true derived spec.addons.loadBalancer']],
 ])('finds the value of %s for %s', async (key, node, expected) => {
   const { values } = keySchema.parse(await explain(key, node));
@@ -68,5 +72,7 @@ it.each([
   ['exposeMetrics', undefined, 'did you mean spec.monitoring.exposeMetrics?'],
   ['constructor', undefined, 'to list the keys, run kubewright explain spec'],
   ['kubelet.config.maxpods', undefined, 'did you mean maxPods?'],
+  ['apiServer.extraArgs.oidc-isuer-url', undefined, 'did you mean oidc-issuer-url?'],
+  ['registries.docker.io.mirors', undefined, 'did you mean spec.registries["docker.io"].mirrors?'],
   ['ssh.user', 'w-9', 'its nodes: cp-1, w-1'],
 ])('rejects %s for %s', (key, node, hint) => expect(explain(key, node)).rejects.toMatchObject({ code: 'usage', hint }));

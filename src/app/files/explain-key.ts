@@ -60,6 +60,7 @@ function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, 
   const node = cluster.nodes.find((each) => each.name === name);
   if (name !== undefined && node === undefined) throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
   expectField(key, minor);
+  expectFlag(key, minor);
   const { shared } = placesOf(key);
   if (node?.role === 'worker' && shared?.[1] === 'controlPlane') return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
   // The whole list of nodes, or the whole file, is no value that helps anybody.
@@ -80,6 +81,16 @@ function expectField({ path, entry }: FoundKey, { minor, settings }: LoadedClust
   const meant = suggest(field, Object.keys(settings.fields[kind]));
   const hint = meant === undefined ? `look it up in the reference of ${kind}` : `did you mean ${meant}?`;
   throw new AppError('usage', `${kind} of Kubernetes ${minor} has no field ${field}`, { hint });
+}
+
+function expectFlag({ path, entry }: FoundKey, { minor, settings }: LoadedCluster['minor']): void {
+  const component = controlPlaneComponents.find((each) => each === path.at(-2));
+  if (component === undefined || path.at(-1) !== 'extraArgs' || entry === '') return;
+  const program = CONTROL_PLANE_PROGRAMS[component];
+  if (settings.flags[program].includes(entry)) return;
+  const meant = suggest(entry, settings.flags[program]);
+  const hint = meant === undefined ? `look it up in the reference of ${program}` : `did you mean ${meant}?`;
+  throw new AppError('usage', `${program} of Kubernetes ${minor} has no flag ${entry}`, { hint });
 }
 
 function nodesWithOwnValue(key: FoundKey, read: ReadFile): readonly string[] {

@@ -29,6 +29,8 @@ export interface FoundKey {
 
 /** Users may leave these out at the start of a key. */
 const ROOTS: readonly (readonly string[])[] = [[], ['spec'], ['spec', 'controlPlane'], ['spec', 'nodes']];
+/** Short endings of a host, such as `io` and `com`, are similar to the key `ca`. */
+const LONGEST_ENDING = 3;
 const PART = /\["([^"]+)"\]|\[\d*\]|([^.[\]]+)/g;
 
 export const shownKey = (path: DocumentPath): string => formatPath(path).replaceAll(`[${ANY_ITEM}]`, '[]');
@@ -67,8 +69,21 @@ function walk(found: FoundKey, parts: readonly string[]): Walked {
   if (schema.items?.properties !== undefined) return walk({ ...found, path: [...path, ANY_ITEM], schema: schema.items }, parts);
   const values = valuesOf(schema);
   if (values !== undefined && values.properties === undefined) return { found: { ...found, entry: parts.join('.') }, rest: [] };
-  const child = values ?? (Object.hasOwn(schema.properties ?? {}, part) ? schema.properties?.[part] : undefined);
+  if (values !== undefined && path.at(-1) === 'registries') return walkRegistry({ ...found, schema: values }, parts);
+  const child = values ?? childOf(schema, part);
   return child === undefined ? { found, rest: parts } : walk({ ...found, path: [...path, part], schema: child }, rest);
+}
+
+/** A key may take a text or a map. */
+function childOf(schema: KeySchema, part: string): KeySchema | undefined {
+  return [schema, ...(schema.anyOf ?? [])].find(({ properties = {} }) => Object.hasOwn(properties, part))?.properties?.[part];
+}
+
+/** The name of a registry has dots of its own. It ends before a key, also before a misspelt one. */
+function walkRegistry(found: FoundKey, parts: readonly string[]): Walked {
+  const tries = parts.map((_, last) => walk({ ...found, path: [...found.path, parts.slice(0, last + 1).join('.')] }, parts.slice(last + 1)));
+  const isSlip = ({ found: { schema }, rest: [wrong = ''] }: Walked): boolean => wrong.length > LONGEST_ENDING && suggest(wrong, Object.keys(keysBelow(schema))) !== undefined;
+  return tries.find((each) => each.rest.length === 0 || isSlip(each)) ?? { found, rest: parts };
 }
 
 /** `tries`: the one that came furthest is first. */
