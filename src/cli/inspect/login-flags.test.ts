@@ -11,5 +11,8 @@ it.each([
   { user: '' },
   { user: 'a\nb' },
   { user: 'a', group: ['system:masters'] },
+  { user: 'a', group: ['dev,ops'] },
   ...['9m', '366d', '1', '1h30m'].map((ttl) => ({ user: 'a', ttl })),
 ])('rejects %j', (flags) => expect(() => loginOf(flags)).toThrow(expect.objectContaining({ code: 'usage' })));
+
+it('accepts the name of a group from a directory', () => expect(loginOf({ user: 'a', group: ['cn=dev,dc=example'] })?.groups).toEqual(['cn=dev,dc=example']));

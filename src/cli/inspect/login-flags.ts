@@ -20,6 +20,9 @@ export function loginOf({ user, group = [], ttl }: LoginFlags): LoginWish | unde
   }
   const wrong = [user, ...group].find((name) => name === '' || name !== name.trim() || /\p{C}/u.test(name) || name.length > LONGEST_NAME);
   if (wrong !== undefined) throw new AppError('usage', `${JSON.stringify(wrong.slice(0, LONGEST_NAME))} is not the name of a user or a group`);
+  // Only the names of a directory contain commas, such as cn=dev,dc=example.
+  const list = group.find((name) => name.includes(',') && !name.includes('='));
+  if (list !== undefined) throw new AppError('usage', `--group ${JSON.stringify(list)} would be one group with a comma in its name`, { hint: 'repeat --group for each group' });
   if (group.includes('system:masters'))
     throw new AppError('usage', 'Kubernetes signs no login for the group system:masters, because it bypasses all authorization', {
       hint: 'for full access, use --group kubeadm:cluster-admins',
