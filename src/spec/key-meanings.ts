@@ -17,6 +17,8 @@ const ENDPOINT: KeyMeaning = {
   how: 'write a load balancer or DNS name as spec.endpoint.external, or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
 };
 const ENDPOINT_PORT: KeyMeaning = { to: [], how: 'remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443' };
+const ENDPOINT_INTERFACE: KeyMeaning = { to: [], how: 'remove it: each control plane uses its interface in the network of the virtual address' };
+const DUAL_STACK: KeyMeaning = { to: [], how: 'write ipv6: {} under spec.network, and give each node an ipv6Address' };
 const ETCD_NODES: KeyMeaning = { to: [], how: 'remove it: every node with role: control-plane runs an etcd member' };
 const KUBELET_FLAGS: KeyMeaning = { to: ['kubelet.config'], how: 'write kubelet: { config: { FIELD: VALUE } } with fields of KubeletConfiguration, like maxPods: 200' };
 
@@ -57,10 +59,14 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['dnsaddress', 'dnsip', 'clusterdnsserver', 'skydnsserver'], to('dns.address')),
   ...each(['upstreamdnsservers', 'upstreamnameservers', 'nameservers', 'forwarders'], to('dns.upstreams')),
   ...each(['coredns'], to('spec.dns')),
+  ...each(['dualstack', 'enabledualstacknetworks', 'ipv6stack', 'ipfamilies'], DUAL_STACK),
   ...each(['networkpolicy', 'networkpolicies'], to('network.policy')),
 
   ...each(['controlplaneendpoint', 'apiendpoint', 'loadbalancer', 'loadbalancerapiserver', 'vip', 'virtualip', 'kubevip', 'externaladdress'], ENDPOINT),
   ...each(['sans', 'tlssans', 'apiservercertsans', 'supplementaryaddressesinsslkeys', 'alternativenames'], to('controlPlane.certSANs')),
+  ...each(['allowscheduling', 'allowschedulingoncontrolplanes', 'notaints', 'untaint'], to('controlPlane.schedulable')),
+  extravolumes: { to: [], how: 'name each file under spec.controlPlane.files: kubewright copies it to the control planes, and mounts it' },
+  runtimetype: { to: [], how: 'write it as type, under the name of the runtime in containerd.runtimes' },
   ...each(['args', 'flags', 'extraflags', 'extravars'], to('extraArgs')),
   ...each(['maxpods', 'kubeletmaxpods', 'kubeletextraargs', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FLAGS),
   ...each(['http'], to('proxy.httpProxy')),
@@ -69,6 +75,11 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
 };
 
 const ofKubelet = (key: string): KeyMeaning | undefined => (/^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined);
+const ofOs = (key: string): KeyMeaning | undefined => (key === 'kernelmodules' ? to('os.modules') : undefined);
+const ofSwitch =
+  (meaning: KeyMeaning) =>
+  (key: string): KeyMeaning | undefined =>
+    /^(en|dis)abled?$/.test(key) ? meaning : undefined;
 const FORCED_DRAIN: KeyMeaning = { to: ['drain.podsThatStay'], how: 'to delete pods despite their budgets after the time limit, write podsThatStay: delete' };
 
 /** Meanings that depend on the map, by its path without list positions. */
@@ -76,7 +87,12 @@ const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefin
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.kubelet`, ofKubelet])),
   'spec.rollout.drain': (key) => (key === 'timeout' ? to('drain.timeoutSeconds') : key === 'force' || key === 'disableeviction' ? FORCED_DRAIN : undefined),
   'spec.rollout.conditions': (key) => (key === 'kind' || key === 'type' ? to('conditions.resource') : undefined),
-  'spec.endpoint': (key) => (key.endsWith('port') ? ENDPOINT_PORT : ENDPOINT),
+  'spec.endpoint': (key) => (key.endsWith('port') ? ENDPOINT_PORT : key.endsWith('interface') ? ENDPOINT_INTERFACE : ENDPOINT),
+  ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os`, ofOs])),
+  'spec.kubeProxy': ofSwitch({ to: [], how: 'remove it. For a cluster without kube-proxy, write mode: none' }),
+  'spec.dns': ofSwitch({ to: [], how: 'remove it. For a cluster without CoreDNS, write provider: none' }),
+  'spec.monitoring': ofSwitch(to('monitoring.exposeMetrics')),
+  'spec.network.ipv6': ofSwitch(DUAL_STACK),
 };
 
 function each(keys: readonly string[], meaning: KeyMeaning): Readonly<Record<string, KeyMeaning>> {

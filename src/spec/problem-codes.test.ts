@@ -188,6 +188,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'file-denies-anonymous': [inline('authentication', 'kind: AuthenticationConfiguration, anonymous: { enabled: false }')],
   'file-lacks-authorizer': [inline('authorization', 'kind: AuthorizationConfiguration, authorizers: [{ type: RBAC }]')],
+  'file-lacks-default-scheduler': [inline('scheduler', 'kind: KubeSchedulerConfiguration, profiles: [{ schedulerName: mine }]')],
   'file-rejects-system-pods': [
     inline('admission', 'kind: AdmissionConfiguration, plugins: [{ configuration: { kind: PodSecurityConfiguration, defaults: { enforce: baseline } } }]'),
   ],

@@ -98,7 +98,11 @@ export const problemCodes = {
   'package-invalid': form('is not the name of a package', 'kubewright passes it to apt or dnf', 'the name without a version, like open-iscsi'),
   'module-invalid': form('is not the name of a kernel module', 'kubewright passes it to modprobe', 'the name without parameters, like iscsi_tcp'),
   'sysctl-invalid': form('is not the name of a kernel setting', 'it names a file below /proc/sys', 'parts with dots between them, like vm.max_map_count'),
-  'sysctl-value-invalid': form('is not the value of a kernel setting', 'it becomes one line of a file in sysctl.d', 'a whole number, or one line of text in quotes'),
+  'sysctl-value-invalid': form(
+    'is not the value of a kernel setting',
+    'it becomes one line of a file in sysctl.d',
+    'a whole number with up to 15 digits, or one line of text in quotes',
+  ),
   'sysctl-managed': error('a kernel setting has another value than a node needs', 'the value would not last', 'remove it'),
   'sysctl-of-kube-proxy': warning('kube-proxy also sets this kernel setting', 'the two would overwrite each other', 'write it under spec.kubeProxy.config.conntrack'),
   'runtime-name-invalid': form('is not an RFC 1123 label', 'a RuntimeClass names the runtime as its handler', 'lower-case letters, digits and "-", like nvidia'),
@@ -159,7 +163,11 @@ export const problemCodes = {
     'clients would be rejected while its control plane holds the address',
     'remove bind-address',
   ),
-  'external-invalid': form('is not a host with an optional port', 'certificates and kubeconfigs contain it', 'a name or an address without https://, like k8s.example.com:443'),
+  'external-invalid': form(
+    'is not a host with an optional port',
+    'certificates and kubeconfigs contain it',
+    'a name in lower case or an address, without https:// or a final dot, like k8s.example.com:443 or "[fd00::5]:443"',
+  ),
   'endpoint-of-node': error('the address for people belongs to one node', 'it must still work when that node fails', 'a name or an address that no node has'),
 
   'file-path-invalid': form(
@@ -183,6 +191,11 @@ export const problemCodes = {
     'the authorization configuration lacks Node or RBAC',
     'kubelets and all other components get their rights from these two',
     'add them to authorizers',
+  ),
+  'file-lacks-default-scheduler': error(
+    'the configuration of the scheduler lacks the default profile',
+    'pods that name no scheduler would never start, such as those of CoreDNS',
+    'add "- schedulerName: default-scheduler" to profiles',
   ),
   'file-rejects-system-pods': error(
     'the admission configuration rejects pods of the cluster itself',

@@ -87,8 +87,16 @@ function howToWrite(key: string, issue: z.core.$ZodIssue): string {
 function formFinding(code: string, path: DocumentPath, value: unknown, at: 'key' | 'value'): SpecFinding {
   const known = isProblemCode(code) ? code : 'type-wrong';
   const { says, meaning, fix } = problemCodes[known];
-  const isPrefixed = known === 'version-invalid' && typeof value === 'string' && /^v\d/.test(value);
-  return { code: known, path, at, message: says === undefined ? meaning : `${lastKey(path, at)} ${shown(value)} ${says}`, fix: isPrefixed ? `write ${value.slice(1)}` : fix };
+  const read = typeof value === 'object' && value !== null ? `is ${shown(value)}, which` : shown(value);
+  return { code: known, path, at, message: says === undefined ? meaning : `${lastKey(path, at)} ${read} ${says}`, fix: ownFix(known, path, value) ?? fix };
+}
+
+/** For values in the form that kubeadm takes. */
+function ownFix(code: string, path: DocumentPath, value: unknown): string | undefined {
+  if (typeof value !== 'string') return undefined;
+  if (code === 'version-invalid' && /^v\d/.test(value)) return `write ${value.slice(1)}`;
+  const isIPv6 = code === 'range-invalid' && path[1] === 'network' && value.includes('::');
+  return isIPv6 ? `write one IPv4 range here, and the IPv6 range as spec.network.ipv6.${lastKey(path)}` : undefined;
 }
 
 function notAllowed(path: DocumentPath, value: unknown, allowed: readonly string[]): SpecFinding {

@@ -10,7 +10,7 @@ const packageName = form('package-invalid', /^[A-Za-z\d]([\w+.-]*[\w+])?$/);
 const moduleName = form('module-invalid', /^[A-Za-z\d][\w-]*$/);
 const sysctlName = form('sysctl-invalid', /^[a-z][a-z\d_]*(\.[\w-]+(\/[\w-]+)*)+$/);
 const NO_VALUE = { error: 'sysctl-value-invalid' satisfies ProblemCode };
-const sysctlValue = z.union([z.int(), z.string().regex(/^[\t -~]*[!-~][\t -~]*$/, NO_VALUE)], NO_VALUE);
+const sysctlValue = z.union([z.int(NO_VALUE), z.string().regex(/^[\t -~]*[!-~][\t -~]*$/, NO_VALUE)], NO_VALUE);
 
 /** `os` of the cluster, a pool or a node. */
 export const osSchema = z.strictObject({

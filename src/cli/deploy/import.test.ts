@@ -177,7 +177,7 @@ describe('import', () => {
       'group_vars/all.yml': [
         '{ kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
         'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
-        'kube_scheduler_profiles: [{ schedulerName: packed }], kube_scheduler_extenders: [] }',
+        'kube_scheduler_profiles: [{ schedulerName: default-scheduler }, { schedulerName: packed }], kube_scheduler_extenders: [] }',
       ].join('\n'),
     });
     expect(spec?.['endpoint']).toEqual({ virtualAddress: '192.0.2.100' });
@@ -185,7 +185,7 @@ describe('import', () => {
     expect(wide.files?.map((file) => parse(file.text ?? '') as unknown)).toMatchObject([
       { plugins: [{ configuration: { defaults: { enforce: 'restricted', warn: 'restricted' } } }] },
       { rules: [{ level: 'None', users: ['a'] }] },
-      { profiles: [{ schedulerName: 'packed' }] },
+      { profiles: [{ schedulerName: 'default-scheduler' }, { schedulerName: 'packed' }] },
     ]);
   });
 

@@ -7,6 +7,7 @@ export const checkFileKeys: Check = ({ spec }) => {
   const files = spec?.controlPlane?.files ?? {};
   const flags = Object.keys(spec?.controlPlane?.apiServer?.extraArgs ?? {});
   const oidcFlag = flags.find((flag) => flag.startsWith('oidc-'));
+  const webhookFlag = flags.find((flag) => flag.startsWith('authorization-webhook-'));
   const conflict = (key: ControlPlaneFileKey, isWrong: boolean, message: string, fix: string): readonly SpecFinding[] =>
     files[key] !== undefined && isWrong ? [{ code: 'file-conflict', path: ['spec', 'controlPlane', 'files', key], at: 'key', message, fix }] : [];
   return [
@@ -15,6 +16,12 @@ export const checkFileKeys: Check = ({ spec }) => {
       oidcFlag !== undefined,
       `the API server does not start with both this file and --${oidcFlag}`,
       'describe the identity provider below jwt in the file, and remove the oidc flags',
+    ),
+    ...conflict(
+      'authorization',
+      webhookFlag !== undefined,
+      `the API server does not start with both this file and --${webhookFlag}`,
+      'write the settings of the webhook into the file, and remove the flag',
     ),
     ...conflict(
       'oidcCA',

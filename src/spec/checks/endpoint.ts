@@ -1,3 +1,4 @@
+import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { isWithinRange, parseRange } from '../../model/ranges.ts';
 import type { SpecFinding } from '../problem.ts';
 import { parseExternal } from '../resolve-endpoint.ts';
@@ -21,7 +22,8 @@ export const checkEndpoint: Check = (file) => {
 };
 
 function ofNode(file: PartlyClusterFile, key: string, host: string | undefined): readonly SpecFinding[] {
-  const owner = host === undefined ? undefined : placedNodes(file).find(({ node }) => node.address === host || node.name === host);
+  const owner =
+    host === undefined ? undefined : placedNodes(file).find(({ node }) => [node.address, node.name, canonicalIPv6(node.ipv6Address ?? '')].includes(canonicalIPv6(host)));
   return owner === undefined ? [] : [{ code: 'endpoint-of-node', path: ['spec', 'endpoint', key], message: `${host} belongs to node ${nodeWords(owner)}` }];
 }
 

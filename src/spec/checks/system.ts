@@ -1,4 +1,5 @@
 import { DATA_DIRS, sysctlValue } from '../../model/node-system.ts';
+import { isTree } from '../../util/merge-trees.ts';
 import { CRI_RUNTIME, readToml, tomlAt } from '../containerd-toml.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
@@ -22,7 +23,7 @@ function levelsOf(file: PartlyClusterFile): readonly Level[] {
 
 /** Checks `os`, `containerd` and the data folders, wherever the file has them. */
 export const checkSystem: Check = (file) => [
-  ...levelsOf(file).flatMap((level) => [...sysctlFindings(level), ...configFindings(level), ...dataDirFindings(level)]),
+  ...levelsOf(file).flatMap((level) => [...sysctlFindings(level, file), ...configFindings(level), ...runcFindings(level), ...dataDirFindings(level, file)]),
   ...nestedDataDirs(file),
   ...Object.entries(file.spec?.pools ?? {}).flatMap(([name, pool]): readonly SpecFinding[] => {
     const path = ['spec', 'pools', name, 'kubelet', 'config', 'providerID'];
@@ -34,6 +35,8 @@ export const checkSystem: Check = (file) => [
 /** The kubelet sets its own at every start (kubelet/cm/container_manager_linux.go, setupKernelTunables). */
 const FIXED_SYSCTLS: ReadonlyMap<string, readonly [value: string, who: string]> = new Map([
   ['net.ipv4.ip_forward', ['1', 'kubewright']],
+  // Another name of the same setting.
+  ['net.ipv4.conf.all.forwarding', ['1', 'kubewright']],
   ['net.bridge.bridge-nf-call-iptables', ['1', 'kubewright']],
   ['vm.overcommit_memory', ['1', 'the kubelet']],
   ['vm.panic_on_oom', ['0', 'the kubelet']],
@@ -42,13 +45,22 @@ const FIXED_SYSCTLS: ReadonlyMap<string, readonly [value: string, who: string]> 
   ['kernel.keys.root_maxkeys', ['1000000', 'the kubelet']],
   ['kernel.keys.root_maxbytes', ['25000000', 'the kubelet']],
 ]);
-const OF_KUBE_PROXY = /^net\.netfilter\.nf_conntrack_(max|tcp_timeout_(established|close_wait))$/;
+const FIXED_IN_DUAL_STACK: typeof FIXED_SYSCTLS = new Map([
+  ...FIXED_SYSCTLS,
+  ['net.ipv6.conf.all.forwarding', ['1', 'kubewright']],
+  ['net.bridge.bridge-nf-call-ip6tables', ['1', 'kubewright']],
+]);
+const IPV6_OFF = /^net\.ipv6\.conf\.(all|default)\.disable_ipv6$/;
+const OF_KUBE_PROXY = /^net\.(nf_conntrack_max|netfilter\.nf_conntrack_(max|tcp_timeout_(established|close_wait)))$/;
 
-function sysctlFindings({ os, under }: Level): readonly SpecFinding[] {
+function sysctlFindings({ os, under }: Level, { spec }: PartlyClusterFile): readonly SpecFinding[] {
+  const isDual = spec?.network?.ipv6 !== undefined;
   return Object.entries(os?.sysctls ?? {}).flatMap(([name, value]): readonly SpecFinding[] => {
     const path = [...under, 'os', 'sysctls', name];
     if (OF_KUBE_PROXY.test(name)) return [{ code: 'sysctl-of-kube-proxy', path, at: 'key', message: `kube-proxy sets ${name} at each start` }];
-    const [fixed, who] = FIXED_SYSCTLS.get(name) ?? [];
+    if (isDual && IPV6_OFF.test(name) && sysctlValue(String(value ?? 0)) !== '0')
+      return [{ code: 'sysctl-managed', path, message: `${name} turns IPv6 off`, why: 'the nodes and pods of a dual-stack cluster need it' }];
+    const [fixed, who] = (isDual ? FIXED_IN_DUAL_STACK : FIXED_SYSCTLS).get(name) ?? [];
     return fixed === undefined || value === undefined || sysctlValue(String(value)) === fixed ? [] : [{ code: 'sysctl-managed', path, message: `${who} sets ${name} to ${fixed}` }];
   });
 }
@@ -64,17 +76,38 @@ const MANAGED: readonly (readonly [keys: readonly string[], instead: string])[] 
   [['plugins', CRI_RUNTIME, 'containerd', 'runtimes', 'runc', 'options', 'SystemdCgroup'], 'remove it: the kubelet needs true'],
 ];
 
+/** In version 3, all other settings of io.containerd.grpc.v1.cri belong to the plugins for the runtime and for images. */
+const OF_CRI_SERVER = /stream|^disable_tcp_service$/;
+
 function configFindings({ containerd, under }: Level): readonly SpecFinding[] {
   if (containerd?.config === undefined) return [];
   const path = [...under, 'containerd', 'config'];
   const read = readToml(containerd.config);
   if ('why' in read) return [{ code: 'containerd-config-invalid', path, message: `config is not TOML: ${read.why}` }];
   const at = (...keys: readonly string[]): unknown => tomlAt(read.tables, keys);
-  const isOld = (at('version') ?? 3n) !== 3n || ['containerd', 'registry', 'sandbox_image', 'cni'].some((key) => at('plugins', 'io.containerd.grpc.v1.cri', key) !== undefined);
+  if (at('plugins', 'io') !== undefined)
+    return [
+      {
+        code: 'containerd-config-invalid',
+        path,
+        message: 'config has the name of a plugin without quotes',
+        why: 'TOML splits it at its dots',
+        fix: `write it like [plugins.'${CRI_RUNTIME}']`,
+      },
+    ];
+  const ofServer = at('plugins', 'io.containerd.grpc.v1.cri');
+  const hasMoved = isTree(ofServer) && Object.keys(ofServer).some((key) => !OF_CRI_SERVER.test(key));
+  const isOld = (at('version') ?? 3n) !== 3n || at('plugins', 'cri') !== undefined || hasMoved;
   if (isOld) return [{ code: 'containerd-config-version', path, message: 'config is not for version 3 of the configuration' }];
   return MANAGED.flatMap(([keys, fix]): readonly SpecFinding[] =>
     at(...keys) === undefined ? [] : [{ code: 'containerd-config-managed', path, message: `config has ${keys.join('.')}, which kubewright sets itself`, fix }],
   );
+}
+
+function runcFindings({ containerd, under }: Level): readonly SpecFinding[] {
+  const path = [...under, 'containerd', 'runtimes', 'runc', 'options', 'SystemdCgroup'];
+  const isOther = (containerd?.runtimes?.['runc']?.options?.['SystemdCgroup'] ?? true) !== true;
+  return isOther ? [{ code: 'containerd-config-managed', path, message: 'kubewright sets SystemdCgroup of runc itself', fix: 'remove it: the kubelet needs true' }] : [];
 }
 
 const PROGRAMS = ['containerd', 'kubelet'] as const;
@@ -102,10 +135,13 @@ const SHARED = ['/home', '/media', '/mnt', '/opt', '/root', '/srv'];
 
 const areNested = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
 
-function dataDirFindings(level: Level): readonly SpecFinding[] {
+function dataDirFindings(level: Level, { spec }: PartlyClusterFile): readonly SpecFinding[] {
+  const volumes = spec?.addons?.storage?.path ?? '';
   return PROGRAMS.flatMap((program): readonly SpecFinding[] => {
     const path = level[program]?.dataDir;
     if (path === undefined || path === DATA_DIRS[program]) return [];
+    if (`${volumes}/`.startsWith(`${path}/`))
+      return [{ code: 'data-dir-taken', path: [...level.under, program, 'dataDir'], message: `dataDir ${path} contains ${volumes}, the volumes of spec.addons.storage` }];
     const other = SHARED.find((each) => each === path) ?? [...TAKEN, ...Object.values(DATA_DIRS)].find((each) => areNested(path, each));
     return other === undefined ? [] : [{ code: 'data-dir-taken', path: [...level.under, program, 'dataDir'], message: `dataDir ${path} overlaps ${other}` }];
   });

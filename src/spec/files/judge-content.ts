@@ -15,6 +15,7 @@ export interface Flaw {
 
 /** The kubelets and the proxies of the nodes read the first three without a login, and `kubeadm join` reads the last. */
 const ANONYMOUS_PATHS = ['/healthz', '/livez', '/readyz', '/api/v1/namespaces/kube-public/configmaps/cluster-info'];
+const DEFAULT_SCHEDULER = 'default-scheduler';
 const AUTHORIZERS = ['Node', 'RBAC'];
 export const SCHEDULER_KUBECONFIG = { at: ['clientConnection', 'kubeconfig'], path: '/etc/kubernetes/scheduler.conf' } as const;
 
@@ -32,12 +33,12 @@ export function judgeContent(form: FileForm, content: unknown): readonly Flaw[] 
 }
 
 const JUDGES: Readonly<Partial<Record<FileForm, (content: unknown) => readonly Flaw[]>>> = {
-  authentication: judgeAnonymous,
+  authentication: (content) => [...judgeAnonymous(content), ...judgeIssuers(content)],
   authorization: judgeAuthorizers,
   kubeconfig: (content) => (listAt(content, ['clusters']).length > 0 ? [] : [{ code: 'file-content-invalid', at: [], says: 'is not a kubeconfig with a cluster' }]),
   configuration: (content) => judgePodSecurity(content, []),
   admission: (content) => listAt(content, ['plugins']).flatMap((_, index) => judgePodSecurity(content, ['plugins', index, 'configuration'])),
-  scheduler: judgeScheduler,
+  scheduler: (content) => [...judgeScheduler(content), ...judgeProfiles(content)],
 };
 
 /** Without the key, and with an empty list of conditions, all paths are open to anonymous requests. RBAC then decides. */
@@ -51,6 +52,16 @@ function judgeAnonymous(content: unknown): readonly Flaw[] {
   const lines = missing.filter((path) => !allowed.includes(path)).map((path) => `"- path: ${path}"`);
   const fixes = [...(isEnabled ? [] : ['write "enabled: true" below anonymous']), ...(lines.length === 0 ? [] : [`add these lines to anonymous.conditions: ${lines.join(', ')}`])];
   return [{ code: 'file-denies-anonymous', at: ['anonymous'], says: `denies anonymous requests to ${missing.join(', ')}`, fix: fixes.join(', and ') }];
+}
+
+/** The flag that this field replaces takes a path. */
+function judgeIssuers(content: unknown): readonly Flaw[] {
+  return listAt(content, ['jwt']).flatMap((_, index): readonly Flaw[] => {
+    const at = ['jwt', index, 'issuer', 'certificateAuthority'];
+    const text = valueAt(content, at);
+    if (typeof text !== 'string' || text === '' || text.includes('-----BEGIN CERTIFICATE-----')) return [];
+    return [{ code: 'file-content-invalid', at, says: 'has no certificate in certificateAuthority', fix: 'write the PEM text itself, not a path or base64' }];
+  });
 }
 
 function judgeAuthorizers(content: unknown): readonly Flaw[] {
@@ -74,4 +85,10 @@ function judgeScheduler(content: unknown): readonly Flaw[] {
   const { at, path } = SCHEDULER_KUBECONFIG;
   const named = valueAt(content, at) ?? path;
   return named === path ? [] : [{ code: 'file-content-invalid', at, says: 'names a kubeconfig that control planes do not have', fix: `remove the line, or write ${path}` }];
+}
+
+/** The scheduler would be ready, and the damage would show only with the next pod. A single profile without a name is the default one. */
+function judgeProfiles(content: unknown): readonly Flaw[] {
+  const names = listAt(content, ['profiles']).map((profile) => valueAt(profile, ['schedulerName']) ?? DEFAULT_SCHEDULER);
+  return names.length === 0 || names.includes(DEFAULT_SCHEDULER) ? [] : [{ code: 'file-lacks-default-scheduler', at: ['profiles'], says: `has no profile ${DEFAULT_SCHEDULER}` }];
 }

@@ -19,8 +19,8 @@ interface FileText {
   readonly isSecret: boolean;
 }
 
-/** Reads a file of the workstation. */
-export type ReadFile = (path: string) => FileText | { readonly why: string };
+/** Reads a file of the workstation. `key` names it in the cluster file, and is absent if only another file refers to it. */
+export type ReadFile = (path: string, key?: ControlPlaneFileKey) => FileText | { readonly why: string };
 
 interface FilesRequest {
   readonly cluster: string;
@@ -38,6 +38,8 @@ interface ReadFiles {
 
 /** Fields of kubeconfigs and of the scheduler's extenders. */
 const CREDENTIAL = /\b(token|password|client-key-data|client-secret|keyData)["']?\s*:/;
+/** Templates often end with it. Kubernetes reads only the first document. */
+const LAST_SEPARATOR = /\n---\s*$/;
 const DIGEST_DIGITS = 16;
 const LONGEST_STEM = 40;
 
@@ -94,7 +96,7 @@ function textOf(found: Found, wanted: Wanted): FileText | undefined {
     if (!CREDENTIAL.test(inline)) return { text: inline, isSecret: false };
     return report(found, wanted, { code: 'secret-written', says: 'contains a credential', fix: 'move the text into a file, and write its path' });
   }
-  const read = found.read(source);
+  const read = found.read(source, wanted.isNamed ? wanted.key : undefined);
   if ('why' in read) return report(found, wanted, { code: 'file-missing', says: `cannot be read: ${read.why}` });
   found.originals.set(source, read.text);
   return read;
@@ -122,7 +124,7 @@ function stemOf({ key, source, isNamed }: Wanted): string {
 /** Checks a YAML file, and returns its text for control planes. A file without references stays as it is. */
 function rewritten(found: Found, wanted: Wanted, text: string): string | undefined {
   const lineCounter = new LineCounter();
-  const document: Document = parseDocument(text, { lineCounter, merge: true });
+  const document: Document = parseDocument(text.replace(LAST_SEPARATOR, '\n'), { lineCounter, merge: true });
   const lineAt = (offset: number | undefined): number | undefined => (offset === undefined ? undefined : lineCounter.linePos(offset).line);
   const content = contentOf(document);
   // The message of the parser would show a part of the text.
