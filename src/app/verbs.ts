@@ -38,6 +38,7 @@ import type * as PlanEtcdDefragmentation from './etcd/plan-etcd-defragmentation.
 import type * as OpenBackup from './restore/open-backup.ts';
 import type * as OpenSnapshot from './restore/open-snapshot.ts';
 import type * as PlanRestore from './restore/plan-restore.ts';
+import type * as UploadedFiles from './restore/uploaded-files.ts';
 import type * as PlanRotation from './keys/plan-rotation.ts';
 import type * as Status from './inspect/status.ts';
 import type * as PruneArtifacts from './artifacts/prune-artifacts.ts';
@@ -76,7 +77,12 @@ export interface Verbs {
   readonly backup: () => Promise<
     Pick<typeof BackUpCluster, 'backUpCluster'> & Pick<typeof Age, 'readRecipients'> & Pick<typeof VerifyBackup, 'verifyBackup'> & Pick<typeof NodeSnapshots, 'listSnapshots'>
   >;
-  readonly restore: () => Promise<Pick<typeof OpenBackup, 'openBackup'> & Pick<typeof OpenSnapshot, 'isSnapshotName' | 'openSnapshot'> & Pick<typeof PlanRestore, 'planRestore'>>;
+  readonly restore: () => Promise<
+    Pick<typeof OpenBackup, 'openBackup'> &
+      Pick<typeof OpenSnapshot, 'isSnapshotName' | 'openSnapshot'> &
+      Pick<typeof PlanRestore, 'planRestore'> &
+      Pick<typeof UploadedFiles, 'uploadedFiles'>
+  >;
   readonly verify: () => Promise<Pick<typeof Verify, 'verifyCluster'>>;
   readonly verifyApplied: () => Promise<Pick<typeof VerifyApplied, 'verifyApplied'>>;
   readonly audit: () => Promise<

@@ -35,6 +35,7 @@ export const verbs: Verbs = {
     ...(await import('../app/restore/open-backup.ts')),
     ...(await import('../app/restore/open-snapshot.ts')),
     ...(await import('../app/restore/plan-restore.ts')),
+    ...(await import('../app/restore/uploaded-files.ts')),
   }),
   verify: () => import('../app/inspect/verify.ts'),
   verifyApplied: () => import('../app/deploy/verify-applied.ts'),

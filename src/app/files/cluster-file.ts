@@ -9,6 +9,7 @@ import type { SecretSource } from '../../model/secret-source.ts';
 import { withholdVariable } from '../../process/child-environment.ts';
 import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
+import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblem } from '../../spec/problem.ts';
 import type { Problem } from '../../spec/problem.ts';
@@ -62,6 +63,8 @@ export interface ClusterFileOptions {
   readonly edits?: readonly NodeEdit[];
   /** Used in place of the contents of the file, which need not exist. */
   readonly text?: string;
+  /** Reads the files for control planes. By default, they come only from the workstation. */
+  readonly readFile?: ReadFile | undefined;
 }
 
 /**
@@ -71,11 +74,11 @@ export interface ClusterFileOptions {
 export async function readClusterFile(
   path: string = DEFAULT_PATH,
   signal: AbortSignal = NEVER,
-  { secrets = false, isDialled = false, edits = [], text }: ClusterFileOptions = {},
+  { secrets = false, isDialled = false, edits = [], text, readFile = readControlPlaneFile }: ClusterFileOptions = {},
 ): Promise<LoadedCluster> {
   const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
-  const result = loadCluster(after, path, { minors, home: homedir(), readFile: readControlPlaneFile, ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
+  const result = loadCluster(after, path, { minors, home: homedir(), readFile, ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   const { cluster, warnings } = result;
   withholdSecretVariables(cluster);

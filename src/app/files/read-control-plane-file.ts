@@ -12,10 +12,14 @@ export const readControlPlaneFile: ReadFile = (path) => {
     const found = statSync(path);
     if (!found.isFile()) return { why: 'it is not a regular file' };
     if (found.size > LIMIT_BYTES) return { why: 'it is larger than 1 MiB' };
-    const text = decodeText(readFileSync(path));
-    if (text.trim() === '') return { why: 'it is empty' };
-    return { text, isSecret: holdsCredential(text) || /\bkeyData\b/.test(text) };
+    return controlPlaneText(readFileSync(path));
   } catch (cause) {
     return { why: systemWords(cause) };
   }
 };
+
+/** The text of such a file, and whether plans may show it. */
+export function controlPlaneText(bytes: Buffer): ReturnType<ReadFile> {
+  const text = decodeText(bytes);
+  return text.trim() === '' ? { why: 'it is empty' } : { text, isSecret: holdsCredential(text) || /\bkeyData\b/.test(text) };
+}

@@ -13,7 +13,7 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { OpenedBackup } from './open-backup.ts';
 
 /** The cluster of a backup as a board shows it. Machines and add-ons are left out. */
-function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
+export function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBoard {
   const facts: ClusterFacts = {
     ...{ via: toHostId(''), uid, version: '', nodes: {}, configMaps, apiEndpoints: [] },
     ...{ etcdMembers: known([]), workloads: {}, bootstrapTokens: [] },

@@ -1,7 +1,7 @@
 import type { DeployRequest } from '../../app/deploy/deploy-operation.ts';
 import { deployOperation } from '../../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
-import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { SummaryView } from '../../render/summary.ts';
 import type { CliContext } from '../context.ts';
@@ -12,7 +12,7 @@ import { settleContextOf, withFleet } from '../run/with-fleet.ts';
 
 export interface DeployFlags extends DeadFlag, FileFlag, SourceFlag, SudoFlags, UntilFlag {}
 
-export interface DeployWish extends Pick<DeployRequest, 'purpose' | 'changed' | 'verify' | 'reviewed' | 'planWith'> {
+export interface DeployWish extends Pick<DeployRequest, 'purpose' | 'changed' | 'verify' | 'reviewed' | 'planWith'>, Pick<ClusterFileOptions, 'readFile'> {
   readonly edits?: readonly FileEdit[] | undefined;
 }
 
@@ -20,10 +20,10 @@ export interface DeployWish extends Pick<DeployRequest, 'purpose' | 'changed' | 
 export async function withDeployment(
   context: CliContext,
   { file, source, dead, until, ...sudo }: DeployFlags,
-  { edits, ...wish }: DeployWish,
+  { edits, readFile, ...wish }: DeployWish,
   use: (deployment: Omit<Job<PlannedCluster>, 'wording'>) => Promise<unknown>,
 ): Promise<void> {
-  await withFleet(context, { file, sudo, onlyLooks: wish.purpose.kind === 'preview', secrets: true, judgesFile: true, edits }, async ({ loaded, fleet, reach }) => {
+  await withFleet(context, { file, sudo, onlyLooks: wish.purpose.kind === 'preview', secrets: true, judgesFile: true, edits, readFile }, async ({ loaded, fleet, reach }) => {
     await use({ fleet, operation: deployOperation(loaded, { ...settleContextOf(context, fleet, wish.purpose), ...wish, reach, source, dead, until }, context.verbs) });
   });
 }

@@ -4,6 +4,7 @@ import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 import type { Purpose } from '../../app/flow/purpose.ts';
 
+const readUploaded = () => ({ why: 'it is not in the backup' });
 const WORDS = ['my demo.age', '--identity', 'k'];
 
 /** Runs the command with a fake backup of the cluster demo. */
@@ -12,8 +13,10 @@ const run = (...words: readonly string[]) => restore(...WORDS, ...words);
 async function restore(...words: readonly string[]) {
   const world = plannedWorld();
   const { calls } = world;
+  const unpacked: string[] = [];
   const backup = { manifest: { cluster: 'demo' }, [Symbol.asyncDispose]: async () => void calls.push('remove the snapshot') } as unknown as OpenedBackup;
   const fakes = async () => ({
+    uploadedFiles: () => ({ read: readUploaded, unpack: async ({ purpose }: { readonly purpose: Purpose }) => void unpacked.push(purpose.kind) }),
     isSnapshotName: (name: string) => name.startsWith('cp-'),
     openSnapshot: async ({ name }: { readonly name: string }) => {
       calls.push(`read ${name}`);
@@ -28,7 +31,14 @@ async function restore(...words: readonly string[]) {
       return (await world.verbs.plan!()).planCluster({} as never, {} as never);
     },
   });
-  return { ...(await runOnBench(['restore', ...words], { verbs: { ...world.verbs, restore: fakes } })), calls };
+  const files = await world.verbs.clusterFile!();
+  const readers: unknown[] = [];
+  const readClusterFile: typeof files.readClusterFile = (path, signal, options) => {
+    readers.push(options?.readFile);
+    return files.readClusterFile(path, signal, options);
+  };
+  const verbs = { ...world.verbs, restore: fakes, clusterFile: async () => ({ ...files, readClusterFile }) };
+  return { ...(await runOnBench(['restore', ...words], { verbs })), calls, unpacked, readers };
 }
 
 describe('restore', () => {
@@ -53,6 +63,11 @@ describe('restore', () => {
     expect(exitCode).toBe(0);
     expect(stdout).toContain('create the cluster');
     expect(calls).not.toContain('apply');
+  });
+
+  it('reads the cluster file with the files of an uploaded backup, and tells them whether the plan will run', async () => {
+    expect(await run('--dry-run')).toMatchObject({ readers: [readUploaded], unpacked: ['preview'] });
+    expect(await run('--yes', '--allow', 'restore=demo')).toMatchObject({ readers: [readUploaded], unpacked: ['run'] });
   });
 
   it('replaces a cluster only if its name is given', async () => {

@@ -25,17 +25,22 @@ const GOAL = 'the cluster has the contents of the backup';
 export async function restore(this: CliContext, { allow = [], identity, ...flags }: RestoreFlags, path: string): Promise<void> {
   const invocation = await invocationOf(this, { ...flags, allow: allow.filter(({ code }) => code !== 'restore' && code !== 'replace') });
   if (invocation === undefined) return;
-  const { planRestore } = await this.verbs.restore();
+  const { planRestore, uploadedFiles } = await this.verbs.restore();
   await using backup = await open(this, path, { ...flags, identity });
   const { cluster } = backup.manifest;
   const mayReplace = allow.some(({ code, node }) => code === 'replace' && node === cluster);
   const again = `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
   const named = { code: 'restore', names: [cluster], deed: `the restore of cluster ${cluster}` };
   if (isUnattended(invocation)) expectNamed(named, allow, again);
-  const planWith: PlanWith = (loaded, context) => planRestore(loaded, backup, { ...context, mayReplace });
+  const uploaded = uploadedFiles(backup);
+  const planWith: PlanWith = async (loaded, context) => {
+    const planned = await planRestore(loaded, backup, { ...context, mayReplace });
+    await uploaded.unpack(context);
+    return planned;
+  };
   const wording = { ...applyWording(flags, GOAL), again, unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }) };
   // Awaited here, because the run needs the snapshot until it has ended.
-  await withDeployment(this, flags, { purpose: invocation.purpose, verify: flags.verify, planWith }, ({ operation, fleet }) =>
+  await withDeployment(this, flags, { purpose: invocation.purpose, verify: flags.verify, planWith, readFile: uploaded.read }, ({ operation, fleet }) =>
     carryOut(this, invocation, { operation: { ...operation, command: 'restore' }, fleet, wording }),
   );
 }

@@ -1,4 +1,4 @@
-import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { OpenFleet } from '../../app/look/open-fleet.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
@@ -15,7 +15,7 @@ export interface LoadedFleet {
 }
 
 /** The parts of a cluster file that a command needs, and how it uses them. */
-export interface FleetRequest {
+export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'> {
   readonly file: string | undefined;
   /** True if the command changes no machine. A person then waits for the answer. */
   readonly onlyLooks: boolean;
@@ -33,12 +33,18 @@ export interface FleetRequest {
 /** Reads the cluster file, and keeps its machines reachable until `use` has ended. Opens no connection if the file has problems. */
 export async function withFleet(
   context: CliContext,
-  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text }: FleetRequest,
+  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile }: FleetRequest,
   use: (loaded: LoadedFleet) => Promise<void>,
 ): Promise<void> {
   const { terminal, verbs, interruption } = context;
   const { readClusterFile } = await verbs.clusterFile();
-  const loaded = await readClusterFile(file, interruption.signal, { secrets, isDialled: true, edits, ...(text !== undefined && { text }) });
+  const loaded = await readClusterFile(file, interruption.signal, {
+    secrets,
+    isDialled: true,
+    edits,
+    ...(readFile !== undefined && { readFile }),
+    ...(text !== undefined && { text }),
+  });
   for (const warning of judgesFile ? loaded.warnings : []) say(terminal, warning);
   const { cluster, unedited } = loaded;
   const sudoPassword = await sudoPasswordFor(() => [...usersOf(cluster), ...(unedited === undefined ? [] : usersOf(unedited))], sudo, context);
