@@ -119,11 +119,12 @@ describe('a cluster with a virtual address and single sign-on', () => {
 
   it('names both holders if VRRP is blocked', async () => {
     const [holder] = await holders();
-    const deaf = machines.find((machine) => machine !== holder)!;
-    await read(deaf, `iptables -I ${NO_VRRP}`);
+    // The holder must be deaf too. It would otherwise give way to a node with a higher priority.
+    const deaf = [holder!, machines.find((machine) => machine !== holder)!];
+    for (const machine of deaf) await read(machine, `iptables -I ${NO_VRRP}`);
     const both = await awaitHolders(2);
     const verified = await kubewright(['verify', '-f', at('cluster.yaml'), '-o', 'json']);
-    await read(deaf, `iptables -D ${NO_VRRP}`);
+    for (const machine of deaf) await read(machine, `iptables -D ${NO_VRRP}`);
     const found = (JSON.parse(verified.stdout) as ReportJson).findings.find(({ code }) => code === 'virtual-address');
     expect(found?.evidence).toEqual(both.map(({ name }) => `${name} holds ${ADDRESS}`));
     await awaitHolders(1);
