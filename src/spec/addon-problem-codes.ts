@@ -31,6 +31,7 @@ export const addonProblemCodes = {
     'https://HOST/PATH. For an OCI registry, write chart: oci://REGISTRY/PATH and no repository',
   ),
   'addon-keys-invalid': form('is not a path of keys', 'it names one field', 'keys with dots between them, like auth.password. Write \\. for a dot in a key'),
+  'addon-keys-overlap': error('a secret value is below another one', 'a key holds either a text or further keys, so the chart would get only one of them', 'remove one of them'),
   'addon-ignore-identity': form('names the object itself', 'an object needs its kind, name and namespace', 'a field like spec.replicas or metadata.annotations'),
   'addon-timeout-invalid': form('is not between 1 and 3600', 'it limits a wait', 'a number of seconds, like 600'),
   'chart-version-invalid': form('is not an exact version', 'a range could mean another chart in every run', 'a version like 1.2.3'),

@@ -85,6 +85,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'addon-path-invalid': [addons('manifests: { base: { path: ¦"" } }')],
   'addon-url-invalid': [chart('repository: ¦"https://u:p@example.com"')],
   'addon-keys-invalid': [chart('secretValues: { ¦"a..b": { fromEnv: A } }')],
+  'addon-keys-overlap': ['a: { fromEnv: A }, ¦a.b: { fromEnv: B }', '¦a.b.c: { fromEnv: A }, a.b: { fromEnv: B }'].map((values) => chart(`secretValues: { ${values} }`)),
   'addon-ignore-identity': ['metadata', 'metadata.name', 'kind'].map((field) => chart(`ignore: [{ kind: Pod, fields: [¦${field}] }]`)),
   'addon-timeout-invalid': [chart('timeoutSeconds: ¦0')],
   'chart-version-invalid': [chart('version: ¦^1.0.0')],

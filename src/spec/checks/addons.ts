@@ -1,4 +1,4 @@
-import { neededBy } from '../../model/addon-entry.ts';
+import { keysOfPath, neededBy } from '../../model/addon-entry.ts';
 import type { WrittenChart, WrittenManifests } from '../addons-schema.ts';
 import type { DocumentPath } from '../document-path.ts';
 import { presetNames } from '../preset-entries.ts';
@@ -37,6 +37,7 @@ export const checkAddons: Check = (file, { isRefused }) => {
       .filter(({ isPreset, written }) => isPreset && written.namespace !== undefined)
       .map(({ name, path }): SpecFinding => ({ code: 'addon-preset-namespace', path: [...path, 'namespace'], message: `${name} is a preset, and has its own namespace` })),
     ...all.flatMap((entry) => needsFindings(entry, all, [...namesIn('charts'), ...namesIn('manifests')])),
+    ...all.flatMap(overlapFindings),
     ...(isRefused(['spec', 'network', 'plugin']) ? [] : networkFindings(file, all)),
   ];
 };
@@ -61,6 +62,17 @@ function chartProblem({ written: { chart, repository, version }, isPreset }: Pla
   if (isOci || repository !== undefined) return version === undefined && !isPreset ? 'has no version' : undefined;
   if (chart.includes('://')) return 'has a URL as its chart, but no repository';
   return version === undefined ? undefined : 'has a version, but no repository';
+}
+
+function overlapFindings({ path, written }: Placed): readonly SpecFinding[] {
+  const all = Object.keys(written.secretValues ?? {}).map((dotted) => ({ dotted, keys: keysOfPath(dotted) }));
+  return all.flatMap(({ dotted, keys }): readonly SpecFinding[] => {
+    const above = all.find((other) => other.keys.length < keys.length && other.keys.every((key, index) => key === keys[index]));
+    if (above === undefined) return [];
+    return [
+      { code: 'addon-keys-overlap', path: [...path, 'secretValues', dotted], at: 'key', message: `${shown(dotted)} is below ${shown(above.dotted)}, which is a secret value too` },
+    ];
+  });
 }
 
 function whyUnknown(need: string, names: readonly string[]): string {
