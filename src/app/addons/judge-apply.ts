@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib';
 import type { ObjectChangeJson } from '../../contract/addon-change.ts';
 import type { AddonAbout } from '../../facts/addons/addon-records.ts';
 import { recordedRefs } from '../../facts/addons/addon-records.ts';
@@ -72,6 +73,9 @@ function secrecyOf({ inputs, record, rendering }: Rendered): (object: ObjectRef)
   };
 }
 
+/** The call may be in any file of the chart, also in a helper of a library chart. */
+const usesLookup = ({ archive }: Rendering): boolean => archive !== undefined && /\blookup\s+["$.(]/.test(gunzipSync(archive).toString('latin1'));
+
 function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
   const { rendering } = rendered;
   const random = new Set(rendering.random.map(fieldId));
@@ -83,6 +87,7 @@ function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }:
       unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
       isAnswerOld: changingKinds.has(kindName(ref)),
       isRandom: (path) => random.has(fieldId({ object: ref, path })),
+      mayKeepRandom: () => usesLookup(rendering),
       ...secrecy(ref),
     });
     return { ...verdict, object, live: run?.live };

@@ -10,6 +10,8 @@ export interface ObjectContext {
   /** This plan changes something that the API server's answer depends on, such as the CRD. */
   readonly isAnswerOld: boolean;
   readonly isRandom: (path: string) => boolean;
+  /** Whether the chart may take the values of its random fields from the cluster. */
+  readonly mayKeepRandom: () => boolean;
   readonly isHidden: (path: string) => boolean;
   /** The path without keys that may be secret. `comesOrGoes`: only one of the old and the new object has it. */
   readonly shownPath: (path: string, comesOrGoes?: boolean) => string;
@@ -55,11 +57,20 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
     isSecret(object) || context.isHidden('') ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)') : result.message,
   );
   if (live !== undefined && isImmutable(result)) {
-    const fields = changedFields(fieldsIn(live), fieldsIn(withPlainData(object))).filter(({ to }) => to !== undefined);
+    const all = changedFields(fieldsIn(live), fieldsIn(withPlainData(object)));
+    const fields = all.filter(({ to }) => to !== undefined);
+    if (keepsItsData(object, all, context)) return updateOf(object, fields, conflicts, context);
     return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
   }
   if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message)) return { change: { object: words, change, unchecked: message } };
   return { problem: `the API server rejects ${words}: ${message}` };
+}
+
+/** The plan renders without `lookup`, so it makes new values where Helm will keep the old ones. A replacement would lose them. */
+function keepsItsData(object: ApiObject, changes: readonly FieldChangeJson[], { isRandom, mayKeepRandom }: ObjectContext): boolean {
+  // The API server adds a type.
+  const fixed = changes.filter(({ path, from, to }) => !path.startsWith('metadata.') && !(path === 'type' && from === '"Opaque"' && to === undefined));
+  return isSecret(object) && fixed.length > 0 && fixed.every(({ path, from }) => from !== undefined && isRandom(path)) && mayKeepRandom();
 }
 
 function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts: DryRun['conflicts'], context: ObjectContext): ObjectVerdict {
