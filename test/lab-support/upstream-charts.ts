@@ -8,13 +8,22 @@ import { join } from 'node:path';
 const VARIABLE = 'KUBEWRIGHT_TEST_CHARTS';
 const place = process.env[VARIABLE] ?? '';
 
-const hasInternet = place === 'internet';
+export const hasInternet = place === 'internet';
+
+const MIRROR = 'KUBEWRIGHT_UPSTREAM_MIRROR';
+const hasMirror = (process.env[MIRROR] ?? '') !== '';
+
+const NEEDS = {
+  charts: { isMet: place !== '', value: 'a folder with the charts, or to internet' },
+  images: { isMet: hasInternet || (place !== '' && hasMirror), value: `internet, or to a folder with the charts and ${MIRROR} to a mirror with their images` },
+  internet: { isMet: hasInternet, value: 'internet' },
+};
 
 /** Tells why a test cannot run. Returns whether it can. */
-export function canRun(test: string, needs: 'charts' | 'internet'): boolean {
-  const can = needs === 'internet' ? hasInternet : place !== '';
-  if (!can) console.warn(`${test} cannot run: set ${VARIABLE} to ${needs === 'internet' ? '' : 'a folder with the charts, or to '}internet`);
-  return can;
+export function canRun(test: string, needs: keyof typeof NEEDS): boolean {
+  const { isMet, value } = NEEDS[needs];
+  if (!isMet) console.warn(`${test} cannot run: set ${VARIABLE} to ${value}`);
+  return isMet;
 }
 
 function local(name: string): string {
