@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { release } from '../catalogue/catalogue.ts';
+import { findRelease, release } from '../catalogue/catalogue.ts';
 import { archiveImages, archiveNames } from './image-definitions.ts';
 
 const images = archiveNames.flatMap((name) => archiveImages(name, release('1.36.3')));
@@ -23,4 +23,11 @@ it.each<readonly [role: string, user: string | undefined, entrypoint: string | u
   const { user, entrypoint, base, links = {}, files } = images.find((image) => image.role === role)!;
   expect([user, entrypoint?.[0], base !== undefined, 'usr/sbin/iptables' in links]).toEqual(expected);
   expect(Object.keys(files)).toEqual(expect.arrayContaining(entrypoint?.map((path) => path.slice(1)) ?? []));
+});
+
+it.each([
+  ['1.31.4', undefined],
+  ['1.32.3', ['usr/sbin/conntrack']],
+])('kube-proxy %s has conntrack only if it runs that program', (version, hidden) => {
+  expect(archiveImages('images-node', findRelease(version)!).find(({ role }) => role === 'kube-proxy')?.without).toEqual(hidden);
 });

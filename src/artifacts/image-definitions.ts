@@ -52,9 +52,12 @@ const controlPlaneImages: readonly ImageDefinition[] = [
   etcd,
 ];
 
-const nodeImages = (): readonly ImageDefinition[] => [
+/** Before 1.32, kube-proxy runs this program to end the UDP flows of pods that have left a service. */
+const withoutConntrack = (minor: string): Pick<ImageDefinition, 'without'> => (minor === '1.31' ? {} : { without: ['usr/sbin/conntrack'] });
+
+const nodeImages = ({ minor }: Release): readonly ImageDefinition[] => [
   pause,
-  { ...withWrapper('usr/sbin/iptables-wrapper'), ...ofKubernetes('kube-proxy'), without: ['usr/sbin/conntrack'] },
+  { ...withWrapper('usr/sbin/iptables-wrapper'), ...ofKubernetes('kube-proxy'), ...withoutConntrack(minor) },
   { ...withWrapper('iptables-wrapper'), role: 'flannel', files: { 'opt/bin/flanneld': 'flanneld' }, entrypoint: ['/opt/bin/flanneld'] },
   { role: 'flannel-cni-plugin', base: 'image-base', files: { flannel: 'cni-flannel' }, command: ['/bin/sh'] },
   { ...distroless, role: 'coredns', files: { coredns: 'coredns' }, bindsLowPorts: 'coredns', entrypoint: ['/coredns'], user: 'nonroot:nonroot' },
@@ -73,7 +76,7 @@ const kubeRouter = (): ImageDefinition => ({
 });
 
 /** pause is in two archives, because a worker gets only one of them. */
-const imagesByArchive: Readonly<Record<ImageArchiveName, () => readonly ImageDefinition[]>> = {
+const imagesByArchive: Readonly<Record<ImageArchiveName, (release: Release) => readonly ImageDefinition[]>> = {
   'images-control-plane': () => controlPlaneImages,
   'images-node': nodeImages,
   'images-policy': () => [kubeRouter()],
@@ -84,8 +87,8 @@ const imagesByArchive: Readonly<Record<ImageArchiveName, () => readonly ImageDef
 export const archiveNames = Object.keys(imagesByArchive) as readonly ImageArchiveName[];
 
 /** The images of an archive, as source `go` assembles them for this release. */
-export function archiveImages(name: ImageArchiveName, { imageSet }: Release): readonly ImageDefinition[] {
-  return imageSet === 'assembled-1' ? firstArchiveImages[name] : imagesByArchive[name]();
+export function archiveImages(name: ImageArchiveName, release: Release): readonly ImageDefinition[] {
+  return release.imageSet === 'assembled-1' ? firstArchiveImages[name] : imagesByArchive[name](release);
 }
 
 /** The full names of the images in an archive. */
