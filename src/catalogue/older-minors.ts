@@ -5,16 +5,17 @@ import type { Minor } from './release.ts';
 
 // Each is described by its differences from the next one. `test/soak/48-older-releases.test.ts` compares them with the real programs.
 
+/** For the upgrade to 1.34, whose kubeadm is the first with etcd 3.6. Also for adopted members that are newer than kubeadm's etcd: Kubespray 2.31 installs 3.5.29. */
+const etcdBridge = { version: '3.5.33', image: constant('registry.k8s.io/etcd:3.5.33-0') };
+
 /** Their image of agnhost has the name of the one of 1.35. */
-const shared = { goToolchain: '1.26.8', agnhost: kubernetes135.agnhost, isOnlyForAdoption: true } as const;
+const shared = { goToolchain: '1.26.8', agnhost: kubernetes135.agnhost, etcdBridge, isOnlyForAdoption: true } as const;
 
 const without = (...removed: readonly string[]) => ({ added: [], removed });
 
 const kubernetes134 = {
   ...shared,
   minor: '1.34',
-  // Its kubeadm is the first with etcd 3.6.
-  etcdBridge: { version: '3.5.26', image: constant('registry.k8s.io/etcd:3.5.26-0') },
   settings: changedSettings(kubernetes135.settings, {
     flags: {
       'kube-apiserver': without('min-compatibility-version'),
@@ -29,8 +30,6 @@ const kubernetes134 = {
 const kubernetes133 = {
   ...shared,
   minor: '1.33',
-  // Only for adopted members that are newer than kubeadm's etcd. Kubespray 2.31 installs 3.5.29.
-  etcdBridge: { version: '3.5.33', image: constant('registry.k8s.io/etcd:3.5.33-0') },
   settings: changedSettings(kubernetes134.settings, {
     flags: {
       'kube-apiserver': without('coordinated-leadership-lease-duration', 'coordinated-leadership-renew-deadline', 'coordinated-leadership-retry-period'),

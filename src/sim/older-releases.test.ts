@@ -100,8 +100,8 @@ describe('a cluster of kubeadm with 1.33 and etcd 3.5', async () => {
     expect(adopted.machine('w-1').text(KUBELET_FLAGS)).toContain('--container-runtime-endpoint=');
   });
 
-  it('is upgraded to 1.34, and every member has 3.5.26 before the first one has 3.6', async () => {
-    expect(await upgrade(copyWorld(adopted, next.cluster), next)).toEqual(['cp-1 3.5.26+', 'cp-2 3.5.26+', 'cp-3 3.5.26+', 'cp-1 3.6.5', 'cp-2 3.6.5', 'cp-3 3.6.5']);
+  it('is upgraded to 1.34, and every member has 3.5.33 before the first one has 3.6', async () => {
+    expect(await upgrade(copyWorld(adopted, next.cluster), next)).toEqual(['cp-1 3.5.33+', 'cp-2 3.5.33+', 'cp-3 3.5.33+', 'cp-1 3.6.5', 'cp-2 3.6.5', 'cp-3 3.6.5']);
   });
 
   it('continues between two minor versions of etcd, and restarts no member for its settings', async () => {
@@ -122,7 +122,7 @@ it('adopts a cluster of kubeadm with 1.31, and upgrades it one minor version at 
   await expect(planOn(world, await raised(loaded, '1.31.14'))).rejects.toThrow('cannot get the version');
   const last = await raised(loaded, '1.35.12');
   expect((await planOn(world, last)).json.stages).toEqual(['1.32.3', '1.33', '1.34', '1.35.12']);
-  expect(await upgrade(world, last)).toEqual(['cp-1 3.5.16', 'cp-1 3.5.21', 'cp-1 3.5.26+', 'cp-1 3.6.5', 'cp-1 3.6.6']);
+  expect(await upgrade(world, last)).toEqual(['cp-1 3.5.16', 'cp-1 3.5.21', 'cp-1 3.5.33+', 'cp-1 3.6.5', 'cp-1 3.6.6']);
 });
 
 it("keeps Kubespray's etcd 3.5 under Kubernetes 1.34, and prepares it for 3.6 in the next upgrade", async () => {
@@ -131,14 +131,14 @@ it("keeps Kubespray's etcd 3.5 under Kubernetes 1.34, and prepares it for 3.6 in
   const machine = world.machine('cp-1');
   const common = machine.text(ETCD_UNIT_COMMAND).replaceAll(/\n--(feature-gates|watch-progress).*/g, '');
   machine.write(ETCD_UNIT_COMMAND, `${common}\n--enable-v2=true\n--experimental-initial-corrupt-check=True\n--experimental-watch-progress-notify-interval=5s`);
-  machine.write(ETCD_UNIT_VERSION, '3.5.26');
+  machine.write(ETCD_UNIT_VERSION, '3.5.29');
   const proxy = world.cluster!.configMaps['kube-system/kube-proxy']!;
   // The images of the simulation have no ipset.
   Object.assign(proxy, { 'config.conf': proxy['config.conf']!.replace('mode: ipvs', 'mode: iptables') });
   const { loaded } = await adopt(world, draft);
-  expect(memberOn(world, 'cp-1')).toBe('3.5.26');
+  expect(memberOn(world, 'cp-1')).toBe('3.5.33');
   expect(loaded.text).not.toMatch(/enable-v2|experimental/);
-  expect(await upgrade(world, await raised(loaded, '1.35.12'))).toEqual(['cp-1 3.5.26+', 'cp-1 3.6.6']);
+  expect(await upgrade(world, await raised(loaded, '1.35.12'))).toEqual(['cp-1 3.5.33+', 'cp-1 3.6.6']);
 });
 
 it('starts no upgrade to etcd 3.6 with a flag that it rejects next to those of kubeadm', async () => {
