@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
-import type { KnownVersion } from '../../src/catalogue/catalogue.ts';
+import { defaultVersion, findRelease } from '../../src/catalogue/catalogue.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
@@ -43,7 +42,7 @@ export interface ClientReport {
 }
 
 /** Builds the client and starts it on a machine, with an HTTP service of two replicas. Their disruption budget allows one of them to leave. */
-export async function startClient(operator: OperatorKubectl, { name }: Machine, machines: readonly Machine[], version: KnownVersion = defaultVersion): Promise<void> {
+export async function startClient(operator: OperatorKubectl, { name }: Machine, machines: readonly Machine[], version: string = defaultVersion): Promise<void> {
   const machine = machines.find((each) => each.name === name)!;
   await install(operator, machine, objects(name, version, []));
 }
@@ -130,8 +129,8 @@ function writtenObjects(): readonly object[] {
 }
 
 /** The namespace comes first. */
-function objects(node: string, version: KnownVersion, moreArguments: readonly string[]): readonly object[] {
-  const image = release(version).images.agnhost;
+function objects(node: string, version: string, moreArguments: readonly string[]): readonly object[] {
+  const image = findRelease(version)!.images.agnhost;
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
     terminationGracePeriodSeconds: 30,

@@ -35,7 +35,9 @@ export function testAdoption(lab: TestLab, build: (machines: readonly Machine[])
     state.machines = await raiseLab(lab);
     await build(nodes());
     state.operator = await settleForeign(nodes(), directory);
-    await startClient(state.operator, nodes().at(-1)!, nodes());
+    // A node that joins later has only the images of this release.
+    const version = await kubectl(state.operator, 'get', 'nodes', '-o', 'jsonpath={.items[0].status.nodeInfo.kubeletVersion}');
+    await startClient(state.operator, nodes().at(-1)!, nodes(), version.slice(1));
     before = { layout: await layoutOf(nodes()), containers: await workloadContainers(state.operator), fromMs: Date.now() + 10_000 };
   });
   afterAll(() => clearLab(lab));

@@ -1,17 +1,17 @@
 import { mkdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { runProgram } from '../../../src/process/run-program.ts';
 import { POD_CIDR } from '../kubeadm/flannel.ts';
 import { authorityPin, kubeadmJoin, newSecrets } from '../kubeadm/init-and-join.ts';
-import { cachedArtifacts, copyInto, installMachines, pathOf, rootOf } from '../kubeadm/install-machine.ts';
+import { cachedArtifacts, installMachines, rootOf } from '../kubeadm/install-machine.ts';
 import { PATCHES, machineFiles } from '../kubeadm/machine-files.ts';
 import type { MachineFile } from '../kubeadm/machine-files.ts';
 import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
 
-/** Its kubeadm names an etcd before 3.5.26. */
-export const DOCUMENTED_VERSION = '1.33.6';
+/** The release of the catalogue. Its kubeadm names an etcd before 3.5.26. */
+export const DOCUMENTED_VERSION = '1.33.4';
 const STAGE = 'var/lib/stage';
 
 /** As kubeadm's page "Container Runtimes" says. Lab machines may not lower the score of a process. */
@@ -30,12 +30,6 @@ async function installPackages(machine: Machine): Promise<void> {
 const filesOf: typeof machineFiles = (...given) =>
   machineFiles(...given).flatMap(({ path, text }): readonly MachineFile[] => (path.includes('containerd') ? [] : [{ path, text: text.replace(/^crashLoopBackOff.*\n/m, '') }]));
 
-/** The client of the tests has the image of the default release. */
-async function importClient(machine: Machine, archive: string): Promise<void> {
-  await copyInto(join(rootOf(machine), STAGE), [archive]);
-  await read(machine, `set -e\nctr -n k8s.io images import /${STAGE}/${basename(archive)} > /dev/null\nrm -r /${STAGE}`, { deadlineMs: 300_000 });
-}
-
 /** Builds a cluster as kubeadm's page "Creating a cluster with kubeadm" does: the files of the packages, Debian's containerd, one control plane, no endpoint and no etcdctl. */
 export async function buildAsDocumented(machines: readonly Machine[]): Promise<void> {
   const [first, ...workers] = machines as [Machine, ...Machine[]];
@@ -48,8 +42,6 @@ export async function buildAsDocumented(machines: readonly Machine[]): Promise<v
     hasBalancer: false,
     hasPackagedRuntime: true,
   });
-  const ofClient = pathOf(await cachedArtifacts(), 'images-node');
-  await Promise.all(machines.map((machine) => importClient(machine, ofClient)));
   const { token } = newSecrets();
   const init = [`--kubernetes-version ${DOCUMENTED_VERSION}`, `--pod-network-cidr ${POD_CIDR}`, `--apiserver-advertise-address ${first.address}`, `--token ${token}`];
   const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system';

@@ -9,8 +9,8 @@ import type { Machine, TestLab } from '../test-lab.ts';
 
 /** For a cluster in Kubespray's layout. The second worker joins after the adoption. */
 export const KUBESPRAY_LAB: TestLab = { name: 'kwspray', subnet: '10.88.190.0/24', controlPlanes: 3, workers: 2 };
-/** For a cluster as kubeadm's documentation makes it. The second worker joins after the adoption. */
-export const DOCUMENTED_LAB: TestLab = { name: 'kwdocs', subnet: '10.88.191.0/24', controlPlanes: 1, workers: 2 };
+/** For a cluster as kubeadm's documentation makes it. Two workers keep a service up while a kubelet pauses its pods. The third joins after the adoption. */
+export const DOCUMENTED_LAB: TestLab = { name: 'kwdocs', subnet: '10.88.191.0/24', controlPlanes: 1, workers: 3 };
 
 /** Installs flannel in a cluster that other software has built, and waits until it works. Returns its administrator, who uses the last control plane. */
 export async function settleForeign(machines: readonly Machine[], directory: string): Promise<OperatorKubectl> {
@@ -23,7 +23,9 @@ export async function settleForeign(machines: readonly Machine[], directory: str
   await kubectl(operator, 'create', 'secret', 'generic', 'before', '--from-literal=word=kept');
   await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=180s');
   // Both pods have started on the first node that was Ready. A kubelet before 1.35 would take both out of their service when it restarts.
-  await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'restart', 'deployment/coredns');
+  // A rollout could move both to one other node, because the scheduler also counts the pods that end.
+  const pod = await kubectl(operator, '--namespace', 'kube-system', 'get', 'pods', '--selector', 'k8s-app=kube-dns', '-o', 'jsonpath={.items[0].metadata.name}');
+  await kubectl(operator, '--namespace', 'kube-system', 'delete', 'pod', pod);
   await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=180s');
   return operator;
 }
