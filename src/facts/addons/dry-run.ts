@@ -1,4 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { AppError } from '../../errors/app-error.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import { below, itemsOf, textOf } from '../../model/api-object.ts';
 import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
@@ -62,7 +63,10 @@ interface Answer {
   readonly body: unknown;
 }
 
-/** In the order of the requests. Throws `remote-failed` if an answer is missing. */
+/** Too many requests, unavailable, and a timeout. These say nothing about the object. */
+const BUSY = new Set([429, 503, 504]);
+
+/** In the order of the requests. Throws `remote-failed` if an answer is missing, or if the API server was too busy for one. */
 export function parseDryRuns(answer: string, count: number): readonly DryRun[] {
   const sections = sectionsOf(answer);
   const why = whyUnanswered(sections, ['live', 'polite', 'forced']);
@@ -71,6 +75,9 @@ export function parseDryRuns(answer: string, count: number): readonly DryRun[] {
   return Array.from({ length: count }, (_each, index) => {
     const [now, tried, made] = [live[index], polite[index], forced[index]];
     if (now === undefined || tried === undefined || made === undefined) throw unreadable('the dry run of the add-ons is not complete');
+    const busy = [now, tried, made].find(({ code }) => BUSY.has(code));
+    if (busy !== undefined)
+      throw new AppError('remote-failed', `the API server could not check an object of an add-on: ${messageOf(busy)}`, { hint: 'run the command again', retry: 'safe' });
     if (!isObject(now.body) && now.code !== NOT_FOUND) throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
     return {
       live: isObject(now.body) ? now.body : undefined,
