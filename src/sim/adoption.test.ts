@@ -1,6 +1,10 @@
-import { describe, expect, it, vi } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { planClusterAdoption } from '../app/adopt/plan-cluster-adoption.ts';
 import { sourceAtHand } from '../app/artifacts/artifact-source.ts';
+import { importInventory } from '../app/import/import-inventory.ts';
 import { KUBELET_CONFIG, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import { applyOn, madeFor, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
@@ -140,4 +144,31 @@ it('rejects a file that lacks a node, and a cluster that kubewright made', async
   const smaller = await fileOf({ nodes: NODES.slice(0, 3) });
   expect(await reasonsAgainst(foreign('kubeadm'), smaller)).toContain('adopt-nodes : the cluster has w-1 at 10.0.0.21, and the file does not');
   await expect(preview(deployed)).rejects.toThrow('kubewright keeps this cluster already');
+});
+
+it('takes what import writes, and leaves out the add-ons and the address that the cluster has already', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'kw-import-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const hosts = (addresses: object): object => ({ hosts: Object.fromEntries(Object.entries(addresses).map(([name, last]) => [name, { ip: `10.0.0.${last}` }])) });
+  const controlPlanes = hosts({ 'cp-1': 11, 'cp-2': 12, 'cp-3': 13 });
+  const vars = {
+    kube_version: '1.36.3',
+    upstream_dns_servers: ['10.0.0.1'],
+    coredns_replicas: 3,
+    metallb_enabled: true,
+    metallb_config: { address_pools: { primary: { ip_range: ['10.0.0.200-10.0.0.210'] } } },
+    local_path_provisioner_enabled: true,
+    kube_vip_enabled: true,
+    kube_vip_address: '10.0.0.100',
+  };
+  writeFileSync(
+    join(folder, 'hosts.yaml'),
+    JSON.stringify({ all: { vars, children: { kube_control_plane: controlPlanes, etcd: controlPlanes, kube_node: hosts({ 'w-1': 21 }) } } }),
+  );
+  const { text } = await importInventory(join(folder, 'hosts.yaml'), { signal: new AbortController().signal });
+  const keysIn = (file = ''): readonly string[] => ['upstreams', 'replicas', 'loadBalancer', 'storage', 'virtualAddress'].filter((key) => file.includes(`${key}:`));
+  expect(keysIn(text)).toHaveLength(5);
+  const { loaded, report } = await checkOn(foreign('kubespray'), await load(text));
+  expect(report.findings.filter(({ severity }) => severity === 'error')).toEqual([]);
+  expect(keysIn(loaded?.text)).toEqual([]);
 });

@@ -17,7 +17,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^ansible_connection$/, 'kubewright always connects with SSH'],
   [/^(ansible_|bootstrap_os$|download_|retry_|local_release_dir$|unsafe_show_logs$|credentials_dir$|kube(config|ctl)_localhost$|helm_)/, 'it only controls a run of Kubespray'],
   [/^access_ip$/, 'kubewright has one address for each node'],
-  [/^kube_encrypt/, 'kubewright encrypts Secrets in new clusters, with its own key'],
+  [/^kube_encrypt/, 'adopt keeps the key of the running cluster, and a new cluster gets its own'],
   [/^auto_renew_certificates/, 'kubewright apply renews certificates'],
   [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],

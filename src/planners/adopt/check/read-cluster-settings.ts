@@ -77,9 +77,15 @@ function readNetwork(found: FoundCluster, { networking: { podSubnet, serviceSubn
     serviceCIDR: serviceSubnet,
     ...(prefix !== undefined && prefix !== '24' && { nodePodPrefix: Number(prefix) }),
   });
-  notes.set(['spec', 'addons', 'metricsServer', 'enabled'], false);
-  const address = first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10);
-  for (const [key, value] of Object.entries({ provider: 'none', domain: dnsDomain, address })) notes.set(['spec', 'dns', key], value);
+  leaveAddons(notes, { domain: dnsDomain, address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10) });
+}
+
+/** `import` also writes for a new cluster, where kubewright runs these itself. Here they would come in addition to the old ones. */
+function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly address: string | undefined }): void {
+  notes.set(['spec', 'addons', 'metricsServer'], { enabled: false });
+  for (const preset of ['loadBalancer', 'storage']) notes.set(['spec', 'addons', preset], undefined);
+  notes.set(['spec', 'endpoint', 'virtualAddress'], undefined);
+  notes.set(['spec', 'dns'], { provider: 'none', ...dns });
   notes.keeps('the network plugin, CoreDNS, DNS caches on the nodes, metrics-server and all other add-ons');
 }
 
