@@ -24,7 +24,7 @@ it('removes the first control plane, where no old unit starts again', async () =
 });
 
 it('upgrades by one minor version, which replaces containerd', async () => {
-  writeFileSync(file, readFileSync(file, 'utf8').replace('version: 1.36.3', 'version: 1.37.2'));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('version: 1.36.3', 'version: 1.37.3'));
   await mustKubewright(['apply', ...UNATTENDED]);
   expect((await ask(lab.machines[1]!, 'readlink /usr/local/bin/containerd')).stdout).toContain('/kubewright/store/');
   expect(await oldSecret()).toBe(btoa('kept'));

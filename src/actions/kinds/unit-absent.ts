@@ -12,7 +12,7 @@ export interface UnitAbsentAction {
 
 export const unitAbsentKind: Kind<UnitAbsentAction> = {
   words: ({ unit }) => `remove ${unit}`,
-  details: ({ unit, files }) => ({ command: [command('systemctl', 'disable', '--now', unit), command('rm', '-f', ...files)].join('\n') }),
+  details: ({ unit, files }) => ({ command: [command('systemctl', 'disable', '--now', unit), ...(files.length === 0 ? [] : [command('rm', '-f', ...files)])].join('\n') }),
   probes: ({ unit, files }) => [{ probe: 'unit', unit }, ...files.map((path) => ({ probe: 'file', path, text: false }) as const)],
   progress: ({ unit, files }, reading) => {
     const seen = reading.read(unitKey(unit));

@@ -1,56 +1,28 @@
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { reportOfClient, startClient } from '../cluster-client.ts';
+import { expect, it } from 'vitest';
 import { kubewright, mustKubewright, startKubewright } from '../kubewright.ts';
 import { kubectl } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
-import { scratchDirectory } from '../scratch-directory.ts';
-import { clearLab, raiseLab } from '../test-lab.ts';
-import type { Machine, TestLab } from '../test-lab.ts';
-import { hostFlags, layoutOf, settleForeign, workloadContainers } from './foreign-cluster.ts';
+import type { TestLab } from '../test-lab.ts';
+import { hostFlags, layoutOf } from './foreign-cluster.ts';
+import { expectUndisturbedWorkloads, foreignLab, stepsLeft } from './foreign-lab.ts';
+import type { AdoptedLab, Build } from './foreign-lab.ts';
 
 /** Every layout has these steps, also after an undo, which leaves images and certificates. */
 const COMMON_STEPS = ['/prepare', '/proxy', '/kube-controller-manager', '/kubelet', 'cluster/record-settings'];
 
-/** What the tests of one lab share. */
-export interface AdoptedLab {
-  readonly file: string;
-  readonly directory: string;
-  machines: readonly Machine[];
-  operator: OperatorKubectl;
-}
-
-const stepsOf = (stdout: string): readonly string[] => (JSON.parse(stdout) as { readonly steps: readonly { readonly id: string }[] }).steps.map(({ id }) => id);
-
 /** Defines the tests for a cluster that `build` makes: adopt, undo, adopt with kills, finish, and add a node. A run is killed when one of `killedAt` starts. */
-export function testAdoption(lab: TestLab, build: (machines: readonly Machine[]) => Promise<void>, killedAt = COMMON_STEPS): AdoptedLab {
-  const directory = scratchDirectory();
-  const state: AdoptedLab = { file: join(directory, 'cluster.yaml'), directory, machines: [], operator: { program: '', kubeconfig: '' } };
-  const adopt = ['adopt', '-f', state.file, '--yes', '--source', 'go', '--allow', 'adopt-untried,api-pause,readiness-pause'];
-  const nodes = (): readonly Machine[] => state.machines.slice(0, -1);
-  let before: { readonly layout: ReadonlyMap<string, string>; readonly containers: readonly string[]; readonly fromMs: number };
-
-  beforeAll(async () => {
-    await clearLab(lab);
-    state.machines = await raiseLab(lab);
-    await build(nodes());
-    state.operator = await settleForeign(nodes(), directory);
-    // A node that joins later has only the images of this release.
-    const version = await kubectl(state.operator, 'get', 'nodes', '-o', 'jsonpath={.items[0].status.nodeInfo.kubeletVersion}');
-    await startClient(state.operator, nodes().at(-1)!, nodes(), version.slice(1));
-    before = { layout: await layoutOf(nodes()), containers: await workloadContainers(state.operator), fromMs: Date.now() + 10_000 };
-  });
-  afterAll(() => clearLab(lab));
+export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS): AdoptedLab {
+  const state = foreignLab(lab, build, { spareMachines: 1 });
+  const { adopt } = state;
 
   it('adopts the cluster through one host, and then plans nothing', async () => {
-    await mustKubewright([...adopt, ...hostFlags(nodes()[0]!)]);
-    expect(stepsOf((await mustKubewright(['plan', '-f', state.file, '--source', 'go', '-o', 'json'])).stdout)).toEqual([]);
+    await mustKubewright([...adopt, ...hostFlags(state.machines[0]!)]);
+    expect(await stepsLeft(state)).toEqual([]);
   });
 
   it('restores the old layout, and keeps a write from in between', async () => {
     await kubectl(state.operator, 'create', 'secret', 'generic', 'between', '--from-literal=word=kept');
     await mustKubewright(['adopt', '--undo', '-f', state.file, '--yes']);
-    expect(await layoutOf(nodes())).toEqual(before.layout);
+    expect(await layoutOf(state.nodes)).toEqual(state.before.layout);
     expect(await kubectl(state.operator, 'get', 'secret', 'between', '-o', 'jsonpath={.data.word}')).toBe(btoa('kept'));
     expect((await kubewright(['plan', '-f', state.file, '--source', 'go'])).exitCode).toBe(5);
   });
@@ -58,8 +30,7 @@ export function testAdoption(lab: TestLab, build: (machines: readonly Machine[])
   it('continues after five kills, and no workload notices any of it', async () => {
     for (const step of killedAt) await killAt(adopt, step);
     await mustKubewright(adopt);
-    expect(await workloadContainers(state.operator)).toEqual(before.containers);
-    expect((await reportOfClient(state.operator)).failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs)).toEqual([]);
+    await expectUndisturbedWorkloads(state);
   });
 
   it('adds a node only after --finish', async () => {
