@@ -37,3 +37,9 @@ export const hasMovedEtcd = ({ files }: Pick<HostFacts, 'files'>): boolean => fi
 
 /** A line in `/etc/hosts` of an adopted node. Its older pods do not have the endpoint's name, and do not use it. */
 export const ADOPTED_REMARK = '# kubewright has adopted this node';
+
+/** Needs the text of `/etc/hosts`. */
+export function isAdopted({ files }: Pick<HostFacts, 'files'>): boolean {
+  const hosts = files['/etc/hosts'];
+  return hosts?.type === 'file' && hosts.text?.includes(ADOPTED_REMARK) === true;
+}

@@ -1,7 +1,7 @@
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { fileKey } from '../../facts/keys.ts';
+import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/machine/runtime-config.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { STORE_DIR } from '../../shell/remote-paths.ts';
 import { hostIdOfNode, joinStateOf } from '../deploy/planning.ts';
 import type { Planning } from '../deploy/planning.ts';
 
@@ -10,7 +10,7 @@ export function hasForeignRuntime(planning: Planning, context: NodeContext): boo
   const { board, isAdopting } = planning;
   if (isAdopting === true) return true;
   if (joinStateOf(planning, context) !== 'joined') return false;
-  const program = board.read(hostIdOfNode(context), fileKey('/usr/local/bin/containerd'));
-  if (program === undefined || (program.type === 'link' && program.target.startsWith(`${STORE_DIR}/`))) return false;
+  const program = board.read(hostIdOfNode(context), fileKey(CONTAINERD_PROGRAM));
+  if (program === undefined || isFromStore(program)) return false;
   return (board.read(undefined, adoptionStateKey) ?? 'none') !== 'none';
 }

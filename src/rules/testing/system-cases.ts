@@ -12,12 +12,12 @@ import type { PreflightCase } from './preflight-cases.ts';
 const onWorker = (nodes: readonly ExpectedNode[], system: Partial<NodeSystem>): readonly ExpectedNode[] =>
   nodes.map((node) => (node.name === 'w-1' ? { ...node, system: { ...PLAIN_SYSTEM, ...system } } : node));
 
-function verifying(system: Partial<NodeSystem>, change: (host: HostFacts) => Partial<HostFacts> = () => ({})): VerifyInput {
+export function verifying(system: Partial<NodeSystem>, change: (host: HostFacts) => Partial<HostFacts> = () => ({})): VerifyInput {
   const input = withHost('w-1', change);
   return { ...input, expected: { ...input.expected, nodes: onWorker(input.expected.nodes, system) } };
 }
 
-const runningRuntime = ({ units }: HostFacts): Partial<HostFacts> => ({
+export const runningRuntime = ({ units }: HostFacts): Partial<HostFacts> => ({
   units: { ...units, 'containerd.service': { load: 'loaded', active: 'active', enabled: 'enabled', mainPid: 7, startedWith: `${OWN_DROP_IN} absent\n` } },
 });
 

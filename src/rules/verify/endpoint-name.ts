@@ -4,7 +4,7 @@ import type { Verdict } from '../rule.ts';
 import { complainOf } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
-import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
+import { ADOPTED_REMARK, isAdopted } from '../../facts/adoption/adoption-record.ts';
 
 const HOSTS_FILE = '/etc/hosts';
 const LOOPBACK = '127.0.0.1';
@@ -22,15 +22,15 @@ function judgeHosts(where: string, text: string, host: string): readonly string[
   return found.length > 0 && found.every((address) => address === LOOPBACK) ? [] : [`${host} is ${found.join(' and ') || 'absent'} in ${where}, expected ${LOOPBACK}`];
 }
 
-function judgePods({ podHosts }: HostFacts, host: string, isAdopted: boolean): readonly string[] {
-  const isJudged = (text: string): boolean => text.startsWith(HOST_NETWORK_HEADER) && (!isAdopted || text.includes(ADOPTED_REMARK));
-  return Object.entries(podHosts).flatMap(([uid, text]) => (isJudged(text) ? judgeHosts(`the hosts file of pod ${uid}`, text, host) : []));
+function judgePods(facts: HostFacts, host: string): readonly string[] {
+  const isJudged = (text: string): boolean => text.startsWith(HOST_NETWORK_HEADER) && (!isAdopted(facts) || text.includes(ADOPTED_REMARK));
+  return Object.entries(facts.podHosts).flatMap(([uid, text]) => (isJudged(text) ? judgeHosts(`the hosts file of pod ${uid}`, text, host) : []));
 }
 
 function judgeNodeFiles(facts: HostFacts, node: ExpectedNode, host: string): readonly Verdict[] {
   const file = facts.files[HOSTS_FILE];
   if (file?.type !== 'file' || file.text === undefined) return [{ node: node.name, what: HOSTS_FILE, why: 'its text was not read' }];
-  return complainOf([...judgeHosts(HOSTS_FILE, file.text, host), ...judgePods(facts, host, file.text.includes(ADOPTED_REMARK))], { node: node.name });
+  return complainOf([...judgeHosts(HOSTS_FILE, file.text, host), ...judgePods(facts, host)], { node: node.name });
 }
 
 /** The endpoint's name leads to the node itself, for the host and for pods on the host network. */

@@ -1,5 +1,6 @@
+import { isAdopted } from '../../facts/adoption/adoption-record.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import { CONTAINERD_PROGRAM, OWN_DROP_IN, isFromStore } from '../../facts/machine/runtime-config.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
@@ -22,8 +23,15 @@ export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster)
       ...modules.map((name) => ({ probe: 'module', name }) as const),
       ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
       ...dataFolderProbes,
+      { probe: 'file', path: CONTAINERD_PROGRAM, text: false },
     ]),
   ];
+}
+
+/** An adopted node keeps its containerd until the first upgrade. The settings of the cluster file are for the next one. */
+function hasOldRuntime(host: HostFacts): boolean {
+  const program = host.files[CONTAINERD_PROGRAM];
+  return isAdopted(host) && program !== undefined && !isFromStore(program);
 }
 
 function differences(system: NodeSystem, host: HostFacts): readonly string[] {
@@ -37,7 +45,7 @@ function differences(system: NodeSystem, host: HostFacts): readonly string[] {
       const found = sysctlValue(host.sysctls[name] ?? 'missing');
       return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
     }),
-    ...(isStale ? ['containerd was started with other settings than those of the cluster file'] : []),
+    ...(isStale && !hasOldRuntime(host) ? ['containerd was started with other settings than those of the cluster file'] : []),
     ...otherDataFolders(system, host),
   ];
 }
