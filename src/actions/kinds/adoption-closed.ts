@@ -1,5 +1,6 @@
 import { fileKey } from '../../facts/keys.ts';
-import { ETCD_DATA, KUBERNETES_DIR, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { ADMIN_CONF, ETCD_DATA, KUBERNETES_DIR, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { ROOTS_KUBECONFIG } from '../../facts/machine/machine-paths.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD, EARLIER_LEDGER, ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../shell/remote-paths.ts';
@@ -18,10 +19,10 @@ export interface AdoptionClosedAction {
 
 const UNITS = '/etc/systemd/system';
 const RENEWAL = 'k8s-certs-renew';
-/** Kubespray's files that nothing reads any more. Its timer would restart the control plane every month. */
+/** Kubespray's files that nothing reads any more. Its timer would restart the control plane every month, and the files of its joins have tokens. */
 const OF_KUBESPRAY = [
   ...[`${UNITS}/${RENEWAL}.timer`, `${UNITS}/${RENEWAL}.service`, `/usr/local/bin/${RENEWAL}.sh`],
-  ...['kubelet.env', 'kubelet-config.yaml'].map((name) => `${KUBERNETES_DIR}/${name}`),
+  ...['kubelet.env', 'kubelet-config.yaml', 'kubeadm-controlplane.yaml', 'kubeadm-client.conf', 'kubeadm-cert-controlplane.conf'].map((name) => `${KUBERNETES_DIR}/${name}`),
 ];
 const OF_ETCD_UNIT = [`${UNITS}/${ETCD_UNIT}`, '/etc/etcd.env', '/usr/local/bin/etcd', '/usr/local/bin/etcdctl.sh'];
 /** Kubespray's certificates for etcd. Pods may mount them, so they stay until the node leaves. */
@@ -52,11 +53,16 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
 sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
 for copy in ${BACKUP_DIR}/*; do grep -qF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} || rm -rf "$copy"; done`;
 
+/** A copy of the old `admin.conf` names the old endpoint, and nothing would renew it. A file that differs in more than its server is the user's. */
+const LINK_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
+if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" = "$(login ${ROOTS_KUBECONFIG})" ]; then ln -sfn ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
+
 function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readonly string[] {
   return [
     'umask 077',
     `systemctl disable -q --now ${RENEWAL}.timer 2> /dev/null || :`,
     command('rm', '-f', ...OF_KUBESPRAY),
+    LINK_ROOTS_KUBECONFIG,
     ...(hadEtcdUnit ? [REMOVE_ETCD_UNIT] : []),
     ...(hasLeftEtcd === true ? [command('rm', '-rf', ...OF_MEMBER)] : []),
     'systemctl daemon-reload',
@@ -75,7 +81,10 @@ const UNDO = [
 ];
 
 export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
-  words: ({ how }) => (how === 'finished' ? 'delete the old units and the copies for --undo, and give the old directories to the cluster' : 'delete the record of the adoption'),
+  words: ({ how }) =>
+    how === 'finished'
+      ? `delete the old units and the copies for --undo, give the old directories to the cluster, and replace a copy of admin.conf in ${ROOTS_KUBECONFIG} with a link`
+      : 'delete the record of the adoption',
   details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
     command: command('rm', '-rf', ...(how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])] : []), ADOPTION_DIR),
   }),
