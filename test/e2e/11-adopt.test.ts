@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hostFlags } from '../lab-support/adoption/foreign-cluster.ts';
-import { expectUndisturbedWorkloads, foreignLab, stepsLeft } from '../lab-support/adoption/foreign-lab.ts';
+import { codesOf, expectUndisturbedWorkloads, foreignLab, stepsLeft } from '../lab-support/adoption/foreign-lab.ts';
 import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
@@ -14,7 +14,7 @@ describe("a cluster in Kubespray's layout", () => {
   const lab = foreignLab(LAB, buildLikeKubespray, { spareMachines: 0 });
 
   it('is adopted through one host, and no workload notices it', async () => {
-    await mustKubewright([...lab.adopt, ...hostFlags(lab.nodes[0]!)]);
+    await mustKubewright([...lab.adopt, '--no-verify', ...hostFlags(lab.nodes[0]!)]);
     await expectUndisturbedWorkloads(lab);
   });
 
@@ -27,5 +27,9 @@ describe("a cluster in Kubespray's layout", () => {
     await mustKubewright(['adopt', '--finish', '-f', lab.file, '--yes']);
     expect((await kubewright(['adopt', '--undo', '-f', lab.file, '--yes'])).exitCode).toBe(5);
     expect(await stepsLeft(lab)).toEqual([]);
+  });
+
+  it("passes verify, and audit finds only the 100 years of etcd's CA", async () => {
+    expect([await codesOf('verify', lab), await codesOf('audit', lab)]).toEqual([[], ['certificate-endless']]);
   });
 });

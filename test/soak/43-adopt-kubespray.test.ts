@@ -17,7 +17,7 @@ const oldSecret = (): Promise<string> => kubectl(lab.operator, 'get', 'secret', 
 
 it('removes the first control plane, where no old unit starts again', async () => {
   const [first] = lab.machines;
-  await mustKubewright(['node', 'remove', first!.name, ...UNATTENDED]);
+  await mustKubewright(['node', 'remove', first!.name, '--allow', `remove=${first!.name}`, ...UNATTENDED]);
   expect((await ask(first!, 'systemctl is-active etcd kubelet containerd; ls -A /etc/kubernetes /var/lib/etcd /etc/ssl/etcd | grep -c -v -e : -e "^$"')).stdout).toBe(
     'inactive\ninactive\ninactive\n0\n',
   );

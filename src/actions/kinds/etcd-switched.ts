@@ -61,6 +61,7 @@ is_renamed() {
 }
 keep_draft
 systemctl stop ${ETCD_UNIT}
+systemctl reset-failed ${ETCD_UNIT} || :
 if ! mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST} || ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
   echo 'etcd does not work as a static pod. kubewright starts ${ETCD_UNIT} again. The messages of the pod:'
   last_words

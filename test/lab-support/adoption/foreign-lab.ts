@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { PlanJson } from '../../../src/contract/plan.ts';
+import type { ReportJson } from '../../../src/contract/report.ts';
 import { reportOfClient, startClient } from '../cluster-client.ts';
 import { mustKubewright } from '../kubewright.ts';
 import { kubectl } from '../operator-kubectl.ts';
@@ -62,6 +63,12 @@ export function foreignLab(lab: TestLab, build: Build, { spareMachines }: { read
 /** The IDs of the steps that `apply` would run. */
 export async function stepsLeft({ file }: AdoptedLab): Promise<readonly string[]> {
   return (JSON.parse((await mustKubewright(['plan', '-f', file, '--source', 'go', '-o', 'json'])).stdout) as PlanJson).steps.map(({ id }) => id);
+}
+
+/** The codes of everything that the command finds, each once. */
+export async function codesOf(command: 'verify' | 'audit', { file }: AdoptedLab): Promise<readonly string[]> {
+  const { findings } = JSON.parse((await mustKubewright([command, '-f', file, '-o', 'json'])).stdout) as ReportJson;
+  return [...new Set(findings.map(({ code }) => code))];
 }
 
 /** Since the cluster was built, no container of a workload has restarted, and no DNS or HTTP request has failed. */

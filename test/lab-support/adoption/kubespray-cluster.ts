@@ -56,9 +56,13 @@ function sharedDocuments(first: Machine, controlPlanes: readonly Machine[]): rea
   ];
 }
 
+/** Its configuration stays on the machine, and root gets a copy of `admin.conf`. */
 function kubeadm(machine: Machine, verb: string, documents: readonly object[]): Promise<string> {
   const text = documents.map((document) => stringify(document, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' })).join('---\n');
-  return read(machine, `cat > /root/kubeadm.yaml <<'END'\n${text}END\nkubeadm ${verb} --config /root/kubeadm.yaml`, SLOW);
+  const isWorker = machine.role === 'worker';
+  const path = `/etc/kubernetes/kubeadm-${verb === 'init' ? 'config.yaml' : isWorker ? 'client.conf' : 'controlplane.yaml'}`;
+  const login = isWorker ? '' : ' && install -D -m 600 /etc/kubernetes/admin.conf /root/.kube/config';
+  return read(machine, `cat > ${path} <<'END'\n${text}END\nkubeadm ${verb} --config ${path}${login}`, SLOW);
 }
 
 /** One CA for etcd, and certificates that have the addresses of all members. Every control plane gets all files. */

@@ -115,6 +115,9 @@ function balancerFiles(controlPlanes: readonly Machine[], image: string): readon
   ];
 }
 
+/** A setting that differs from containerd's default. */
+const OF_CONTAINERD = [/^ +restrict_oom_score_adj.*$/m, '$&\n  enable_unprivileged_ports = false'] as const;
+
 export const LIKE_KUBESPRAY: Installation = {
   programFolder: 'usr/local/bin',
   ofControlPlanes: ['etcd', 'etcdctl'],
@@ -122,7 +125,7 @@ export const LIKE_KUBESPRAY: Installation = {
   files: (machine, controlPlanes, pauseImage) => [
     ...machineFiles(machine, controlPlanes, pauseImage)
       .filter(({ path }) => /containerd|crictl|sysctl/.test(path))
-      .map(({ path, text }) => ({ path, text: text.replace('/usr/bin/', '/usr/local/bin/') })),
+      .map(({ path, text }) => ({ path, text: text.replace('/usr/bin/', '/usr/local/bin/').replace(...OF_CONTAINERD) })),
     ...kubeletFiles(machine),
     ...(machine.role === 'control-plane' ? etcdFiles(machine, controlPlanes) : balancerFiles(controlPlanes, pauseImage)),
   ],
