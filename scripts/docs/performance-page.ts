@@ -29,6 +29,8 @@ const cpuTime = z.object({ cpuMs: z.number() });
 const drainFigures = z.object({ runs: z.number(), pods: z.record(z.string(), z.object({ plan: cpuTime })), ratio: z.object({ plan: z.number(), drains: z.number() }) });
 const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.object({ wallMs: z.number(), memoryMb: z.number().optional() })) });
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
+const addonPlan = z.object({ wallMs: z.number(), roundTrips: z.number() });
+const addonFigures = z.object({ addons: z.number(), runs: z.number(), unchanged: addonPlan, changed: addonPlan });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
 
 /** `docs/performance.md`: one table with the medians of the latest measurements. */
@@ -42,6 +44,7 @@ export function performancePage(): string {
     ...read('sharing', sharingFigures, sharing),
     ...read('plan-size', planFigures, planSize),
     ...read('drains', drainFigures, drains),
+    ...read('addons', addonFigures, addons),
     ...read('start-up', startFigures, startUp),
   ];
   const table = markdownTable(
@@ -135,6 +138,13 @@ function sharing({ sent }: z.infer<typeof sharingFigures>): Measurement {
   return {
     rows: Object.entries(sent).map(([size, { sentMB }]) => row(`sent by the workstation for ${size} nodes`, [sentMB], 'MB')),
     method: 'A new cluster of control planes + workers. The nodes are simulated, and the files have their real sizes.',
+  };
+}
+
+function addons({ addons: count, runs, unchanged, changed }: z.infer<typeof addonFigures>): Measurement {
+  return {
+    rows: Object.entries({ unchanged, changed }).map(([state, { wallMs }]) => ({ ...row(`what ${count} ${state} charts add to \`plan\``, [wallMs / 1000]), runs })),
+    method: `Small charts, and a real API server on loopback, so the time has no SSH in it. Round trips: ${unchanged.roundTrips} without a change, and ${changed.roundTrips} with changes.`,
   };
 }
 

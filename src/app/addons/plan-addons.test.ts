@@ -218,3 +218,11 @@ it.each([
   ['localhost:5000/web:1', 'localhost:5000/web:1'],
   [`quay.io/cilium/cilium:v1@sha256:${'a'.repeat(64)}`, `quay.io/cilium/cilium@sha256:${'a'.repeat(64)}`],
 ])('the runtime knows %s as %s', (written, full) => expect(fullImageName(written)).toBe(full));
+
+it.each([
+  ['a network plugin', true, [expect.stringContaining('this preset is untested')]],
+  ['another preset', false, []],
+])('says whether the preset of %s is untested', async (_name, isNetwork, notes) => {
+  const [entry] = entriesOf(ONE, { 'a/x.yaml': CRD }).entries;
+  expect((await plan([{ ...entry!, isPreset: true, isNetwork }])).changes[0]?.notes).toEqual(notes);
+});

@@ -143,7 +143,7 @@ function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest): readonly
   const { entry } = work;
   const hasSecrets = entry.type === 'chart' && entry.secretValues.length > 0;
   return [
-    ...(entry.isPreset ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright'] : []),
+    ...(entry.isPreset && entry.isNetwork ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright'] : []),
     ...(hasSecrets && !encryptsSecrets ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults'] : []),
   ];
 }
