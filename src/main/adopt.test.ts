@@ -55,13 +55,17 @@ it('adopts a cluster with encrypted Secrets through one host, and goes back', as
   Object.assign(world, { name: 'cluster-local' });
   const before = layoutOf(world);
   const words = ['-f', file, '--host', 'root@10.0.0.11', '--yes', '--no-verify'];
-  expect(ended(await adopt(world, ...words))).toMatch(/despite them, add --allow adopt-untried[^]*exit 5$/);
-  expect(existsSync(file)).toBe(false);
-  expect(ended(await adopt(world, ...words, '--allow', 'adopt-untried'))).toMatch(/adopt --undo -f \S+ goes back[^]*exit 0$/);
+  expect(ended(await adopt(world, ...words))).toMatch(/adopt --undo -f \S+ goes back[^]*exit 0$/);
   expect(readFileSync(file, 'utf8')).toMatch(/name: cluster-local[^]*encrypted-secrets/);
   expect(Object.values(world.cluster?.secrets ?? {}).filter((key) => !key.startsWith('key '))).toEqual([]);
   expect(ended(await adopt(world, '-f', file, '--undo', '--yes'))).toMatch(/exit 0$/);
   expect([layoutOf(world), world.violations]).toEqual([before, []]);
+});
+
+it("needs a consent for kubeadm's layout, and writes no file without it", async () => {
+  const file = join(folder, 'refused.yaml');
+  expect(ended(await adopt(foreign('kubeadm'), '-f', file, '--host', 'root@10.0.0.11', '--yes'))).toMatch(/despite them, add --allow adopt-untried[^]*exit 5$/);
+  expect(existsSync(file)).toBe(false);
 });
 
 it('checks a cluster with etcd on other machines, moves it only with consent, and finishes', async () => {

@@ -31,18 +31,10 @@ import { readinessPause } from './readiness-pause.ts';
 import { completeFile } from './complete-file.ts';
 import type { CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
+import { untried } from './untried.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
-
-const UNTRIED: FindingJson = {
-  code: 'adopt-untried',
-  severity: 'warning',
-  title: 'the conversion has never run on machines',
-  evidence: ['it was tested only in a simulation, and so was --undo'],
-  why: 'a fault in it can stop the control plane of this cluster',
-  fix: 'try it on a copy of the cluster, and take a backup with your old tool. Then add --allow adopt-untried',
-};
 
 export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
   /** Its errors are the reasons against the adoption. It is not ok while a warning lacks its `--allow`. */
@@ -66,7 +58,8 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
-    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [UNTRIED, ...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
+    ...(isResumed ? [] : untried(found)),
+    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...findings,
