@@ -72,6 +72,10 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect((await planOn(world, upgraded)).plan.steps).toEqual([]);
   });
 
+  it('gets clusterDNS only if pods ask another address than that of the service', () => {
+    expect(loaded.text.includes('clusterDNS')).toBe(layout === 'kubespray');
+  });
+
   if (layout === 'kubeadm') return;
 
   it("has Kubespray's settings in its file", () => {

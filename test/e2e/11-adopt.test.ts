@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hostFlags } from '../lab-support/adoption/foreign-cluster.ts';
-import { codesOf, expectUndisturbedWorkloads, foreignLab, stepsLeft } from '../lab-support/adoption/foreign-lab.ts';
+import { codesOf, foreignLab, stepsLeft, workloadsOf } from '../lab-support/adoption/foreign-lab.ts';
 import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
@@ -15,7 +15,7 @@ describe("a cluster in Kubespray's layout", () => {
 
   it('is adopted through one host, and no workload notices it', async () => {
     await mustKubewright([...lab.adopt, '--no-verify', ...hostFlags(lab.nodes[0]!)]);
-    await expectUndisturbedWorkloads(lab);
+    expect(await workloadsOf(lab)).toEqual({ containers: lab.before.containers, failures: [] });
   });
 
   it('runs etcd as a static pod, with the encrypted Secret from before', async () => {

@@ -27,9 +27,9 @@ it("deletes the files of Kubespray's joins", () => {
   expect(readdirSync(root.at(KUBERNETES_DIR))).toEqual(['kubelet.conf']);
 });
 
-it("lets root's copy of admin.conf follow that file", () => {
+it("updates root's copy of admin.conf, and makes no link through which kubectl could change that file", () => {
   const root = finished({ [ADMIN_CONF]: OWN, [ROOTS_KUBECONFIG]: kubeconfig('https://10.0.0.11:6443') });
-  expect([lstatSync(root.at(ROOTS_KUBECONFIG)).isSymbolicLink(), root.read(ROOTS_KUBECONFIG)]).toEqual([true, OWN]);
+  expect([lstatSync(root.at(ROOTS_KUBECONFIG)).isSymbolicLink(), root.read(ROOTS_KUBECONFIG)]).toEqual([false, OWN]);
 });
 
 it('keeps another kubeconfig of root', () => {

@@ -53,16 +53,16 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
 sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
 for copy in ${BACKUP_DIR}/*; do grep -qF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} || rm -rf "$copy"; done`;
 
-/** A copy of the old `admin.conf` names the old endpoint, and nothing would renew it. A file that differs in more than its server is the user's. */
-const LINK_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
-if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" = "$(login ${ROOTS_KUBECONFIG})" ]; then ln -sfn ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
+/** A copy of the old `admin.conf` names the old endpoint. A file that differs in more than its server is the user's. */
+const UPDATE_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
+if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ ! -L ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" = "$(login ${ROOTS_KUBECONFIG})" ]; then install -m 600 ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
 
 function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readonly string[] {
   return [
     'umask 077',
     `systemctl disable -q --now ${RENEWAL}.timer 2> /dev/null || :`,
     command('rm', '-f', ...OF_KUBESPRAY),
-    LINK_ROOTS_KUBECONFIG,
+    UPDATE_ROOTS_KUBECONFIG,
     ...(hadEtcdUnit ? [REMOVE_ETCD_UNIT] : []),
     ...(hasLeftEtcd === true ? [command('rm', '-rf', ...OF_MEMBER)] : []),
     'systemctl daemon-reload',
@@ -83,7 +83,7 @@ const UNDO = [
 export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
   words: ({ how }) =>
     how === 'finished'
-      ? `delete the old units and the copies for --undo, give the old directories to the cluster, and replace a copy of admin.conf in ${ROOTS_KUBECONFIG} with a link`
+      ? `delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
       : 'delete the record of the adoption',
   details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
     command: command('rm', '-rf', ...(how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])] : []), ADOPTION_DIR),

@@ -51,7 +51,7 @@ it('says each action of an adoption in words', () => {
   expect(wordsOf(adoptionExamples)).toMatchInlineSnapshot(`
     "
     record the old layout in /var/lib/kubewright/adoption
-    delete the old units and the copies for --undo, and give the old directories to the cluster
+    delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in /root/.kube/config
     delete the record of the adoption
     keep the old shared settings in ConfigMap kube-system/kubewright
     record that the adoption is finished, and delete the old shared settings

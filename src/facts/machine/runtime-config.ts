@@ -1,5 +1,3 @@
-import { STORE_DIR } from '../../shell/remote-paths.ts';
-import type { FileFact } from '../host-facts.ts';
 import { linesOf } from '../observe/sections.ts';
 
 export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
@@ -7,10 +5,6 @@ export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
 export const DROP_INS_DIR = '/etc/containerd/conf.d';
 /** The settings of the cluster file. */
 export const OWN_DROP_IN = `${DROP_INS_DIR}/10-kubewright.toml`;
-export const CONTAINERD_PROGRAM = '/usr/local/bin/containerd';
-
-/** Whether kubewright has installed this program. */
-export const isFromStore = (program: FileFact): boolean => program.type === 'link' && program.target.startsWith(`${STORE_DIR}/`);
 
 /** The parts of one file of containerd's configuration that matter for a plan. The rest may contain logins, so it stays on the node. */
 export interface RuntimeFile {

@@ -1,6 +1,6 @@
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { fileKey } from '../../facts/keys.ts';
-import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/machine/runtime-config.ts';
+import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { hostIdOfNode, joinStateOf } from '../deploy/planning.ts';
 import type { Planning } from '../deploy/planning.ts';

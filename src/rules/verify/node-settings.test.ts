@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
-import { CONTAINERD_PROGRAM } from '../../facts/machine/runtime-config.ts';
+import { CONTAINERD_PROGRAM } from '../../facts/runtime-program.ts';
 import { STORE_DIR } from '../../shell/remote-paths.ts';
 import { runningRuntime, verifying } from '../testing/system-cases.ts';
 import { nodeSettings } from './node-settings.ts';

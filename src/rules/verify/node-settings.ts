@@ -1,8 +1,9 @@
 import { isAdopted } from '../../facts/adoption/adoption-record.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { CONTAINERD_PROGRAM, OWN_DROP_IN, isFromStore } from '../../facts/machine/runtime-config.ts';
+import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import { systemOn, sysctlValue } from '../../model/node-system.ts';
 import { sha256 } from '../../util/sha256.ts';

@@ -3,7 +3,7 @@ import { kubewright, mustKubewright, startKubewright } from '../kubewright.ts';
 import { kubectl } from '../operator-kubectl.ts';
 import type { TestLab } from '../test-lab.ts';
 import { hostFlags, layoutOf } from './foreign-cluster.ts';
-import { expectUndisturbedWorkloads, foreignLab, stepsLeft } from './foreign-lab.ts';
+import { foreignLab, stepsLeft, workloadsOf } from './foreign-lab.ts';
 import type { AdoptedLab, Build } from './foreign-lab.ts';
 
 /** Every layout has these steps, also after an undo, which leaves images and certificates. */
@@ -30,7 +30,7 @@ export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS
   it('continues after five kills, and no workload notices any of it', async () => {
     for (const step of killedAt) await killAt(adopt, step);
     await mustKubewright(adopt);
-    await expectUndisturbedWorkloads(state);
+    expect(await workloadsOf(state)).toEqual({ containers: state.before.containers, failures: [] });
   });
 
   it('adds a node only after --finish', async () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll } from 'vitest';
 import type { PlanJson } from '../../../src/contract/plan.ts';
 import type { ReportJson } from '../../../src/contract/report.ts';
 import { reportOfClient, startClient } from '../cluster-client.ts';
@@ -71,10 +71,9 @@ export async function codesOf(command: 'verify' | 'audit', { file }: AdoptedLab)
   return [...new Set(findings.map(({ code }) => code))];
 }
 
-/** Since the cluster was built, no container of a workload has restarted, and no DNS or HTTP request has failed. */
-export async function expectUndisturbedWorkloads({ operator, before }: AdoptedLab): Promise<void> {
-  expect(await workloadContainers(operator)).toEqual(before.containers);
+/** The containers of workloads now, and the DNS and HTTP requests that have failed since the cluster was built. */
+export async function workloadsOf({ operator, before }: AdoptedLab): Promise<{ readonly containers: readonly string[]; readonly failures: readonly object[] }> {
   const { counts, failures } = await reportOfClient(operator);
   console.log(`requests: ${JSON.stringify(counts)}; failed reads of the API: ${failures.filter(({ kind }) => kind === 'api').length}`);
-  expect(failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs)).toEqual([]);
+  return { containers: await workloadContainers(operator), failures: failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs) };
 }

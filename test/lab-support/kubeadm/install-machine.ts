@@ -86,7 +86,7 @@ async function importImages(machine: Machine, artifacts: CachedArtifacts, contro
   await read(machine, ['set -e', 'systemctl start containerd', ...imports, `rm -r /${IMPORTED_FROM}`, 'systemctl stop containerd'].join('\n'));
 }
 
-export function pathOf(artifacts: CachedArtifacts, name: string): string {
+function pathOf(artifacts: CachedArtifacts, name: string): string {
   const path = artifacts.get(name);
   if (path === undefined) throw new Error(`the artifact cache has no ${name}`);
   return path;
@@ -95,7 +95,7 @@ export function pathOf(artifacts: CachedArtifacts, name: string): string {
 export const rootOf = ({ lab, name }: Machine): string => machinePaths(lab, name).root;
 const runtimeOf = ({ lab, name }: Machine): string => join(machinePaths(lab, name).data, 'containerd');
 
-export async function copyInto(directory: string, paths: readonly string[]): Promise<void> {
+async function copyInto(directory: string, paths: readonly string[]): Promise<void> {
   await mkdir(directory, { recursive: true });
   await runProgram('cp', ['-a', '--reflink=auto', ...paths, directory]);
 }

@@ -86,6 +86,8 @@ function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly addr
   for (const preset of ['loadBalancer', 'storage']) notes.set(['spec', 'addons', preset], undefined);
   notes.set(['spec', 'endpoint', 'virtualAddress'], undefined);
   notes.set(['spec', 'dns'], { provider: 'none', ...dns });
+  // `readKubelets` looks for this key.
+  notes.set(['spec', 'dns', 'address'], dns.address);
   notes.keeps('the network plugin, CoreDNS, DNS caches on the nodes, metrics-server and all other add-ons');
 }
 
