@@ -72,10 +72,6 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     expect((await planOn(world, upgraded)).plan.steps).toEqual([]);
   });
 
-  it('gets clusterDNS only if pods ask another address than that of the service', () => {
-    expect(loaded.text.includes('clusterDNS')).toBe(layout === 'kubespray');
-  });
-
   if (layout === 'kubeadm') return;
 
   it("has Kubespray's settings in its file", () => {
@@ -175,4 +171,11 @@ it('takes what import writes, and leaves out the add-ons and the address that th
   const { loaded, report } = await checkOn(foreign('kubespray'), await load(text));
   expect(report.findings.filter(({ severity }) => severity === 'error')).toEqual([]);
   expect(keysIn(loaded?.text)).toEqual([]);
+});
+
+it('writes clusterDNS only if pods ask another address than that of the service', async () => {
+  const world = foreign('kubeadm');
+  expect((await completedFile(world)).text).toContain('clusterDNS');
+  for (const machine of world.machines.values()) machine.write(KUBELET_CONFIG, machine.text(KUBELET_CONFIG).replace('10.96.0.10', '10.96.0.3'));
+  expect((await completedFile(world)).text).not.toContain('clusterDNS');
 });
