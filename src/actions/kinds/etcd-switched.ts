@@ -48,7 +48,7 @@ const TO_UNIT = `to_unit() {
 
 const awaitServer = (health: ComponentHealth): string => `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
 
-/** etcd waits for open watches when it stops. If that takes longer than the unit may, systemd ends it and would list the unit as failed from then on. */
+/** etcd may need longer to stop than its unit allows. systemd then kills it, and would list the unit as failed from then on. */
 function toPodShell({ node, image, config, health }: EtcdPodAction): string {
   return `${ETCD_POD_SHELL}
 ${TO_UNIT}
