@@ -47,6 +47,7 @@ it('is what this very machine prints, too', () => {
   expect(facts?.userId).toBe(process.getuid?.());
   expect(Math.abs((facts?.clockMs ?? 0) - Date.now())).toBeLessThan(60_000);
   expect(facts?.places.map(({ path }) => path)).toContain('/etc');
+  expect(facts?.places.filter(({ sizeBytes = -1, availableBytes }) => sizeBytes < availableBytes)).toEqual([]);
   expect(facts?.syncedWriteMs.state).toBe(STATE_OF_DISK);
   expect(existsSync(`/var/log/.kubewright-${pid}`)).toBe(false);
   expect(preflightText.split('\n').map((line) => line.split('|')[0])).toEqual(expect.arrayContaining(['clock', 'place', 'feature', 'selinux']));

@@ -91,8 +91,9 @@ function parseSynced(lines: readonly string[]): PreflightFacts['syncedWriteMs'] 
 /** `PATH|KIBIBYTES|MOUNTPOINT|WRITABLE`. If several file systems are mounted at one place, only the last is visible. */
 function parsePlace(line: string, mounts: readonly string[]): readonly PlaceFact[] {
   const [path = '', kibibytes = '', ...rest] = line.split('|');
-  const [mountPoint = '', writable = ''] = rest.length > 1 ? rest : ['', ...rest];
+  const [mountPoint = '', writable = '', size = ''] = rest.length > 1 ? rest : ['', ...rest];
   if (!/^\d+$/.test(kibibytes)) return [];
   const mountOptions = mounts.findLast((mount) => mount.startsWith(`${mountPoint}|`))?.slice(mountPoint.length + 1) ?? '';
-  return [{ path, availableBytes: Number(kibibytes) * KIBIBYTE, isWritable: writable === 'yes', mountPoint, mountOptions: mountOptions.split(',') }];
+  const sizeBytes = /^\d+$/.test(size) ? Number(size) * KIBIBYTE : undefined;
+  return [{ path, availableBytes: Number(kibibytes) * KIBIBYTE, sizeBytes, isWritable: writable === 'yes', mountPoint, mountOptions: mountOptions.split(',') }];
 }

@@ -19,6 +19,8 @@ export interface ListenerFact {
 export interface PlaceFact {
   readonly path: string;
   readonly availableBytes: number;
+  /** Of its file system. */
+  readonly sizeBytes?: number | undefined;
   readonly isWritable: boolean;
   /** Mount point of its file system. Empty if the node did not report it. */
   readonly mountPoint: string;

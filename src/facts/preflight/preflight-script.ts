@@ -18,7 +18,7 @@ const PLACES = [
 ];
 
 /** All mount points are printed once, at the end. The last line for a mount point counts. */
-const PLACE = `for f in ${command(...PLACES)}; do [ ! -d "$f" ] || printf 'place|%s|%s|%s\n' "$f" "$(df -Pk "$f" | awk 'NR == 2 { print $4 "|" $6 }')" "$([ -w "$f" ] && echo yes)"; done
+const PLACE = `for f in ${command(...PLACES)}; do [ ! -d "$f" ] || printf 'place|%s|%s\n' "$f" "$(df -Pk "$f" | awk -v w="$([ -w "$f" ] && echo yes)" 'NR == 2 { print $4 "|" $6 "|" w "|" $2 }')"; done
 awk '{ print "mount|" $2 "|" $3 "," $4 }' /proc/self/mounts`;
 
 /** If the kernel has no module directory, a built-in feature is visible only by its own traces. Otherwise it is unknown. */

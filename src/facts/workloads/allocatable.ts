@@ -1,11 +1,10 @@
+import { evictionThreshold } from '../../model/eviction-threshold.ts';
 import { amountOf } from '../../model/quantity.ts';
 import type { Amounts } from './workload-facts.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 const MAX_PODS = 110;
-/** The signals of hard eviction that reserve a resource, and their defaults. */
-const THRESHOLDS = { memory: ['memory.available', '100Mi'], 'ephemeral-storage': ['nodefs.available', '10%'] } as const;
 
 const fieldsOf = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
 
@@ -18,8 +17,8 @@ export function allocatableWith(config: Fields, capacity: Amounts): Amounts {
   return {
     pods: Math.min(Number(config['maxPods'] ?? 0) || MAX_PODS, perCore || Infinity),
     cpu: cpu - (cpusIn(config['reservedSystemCPUs']) * 1000 || reserved('cpu')),
-    memory: memory - reserved('memory') - threshold(config, 'memory', memory) - hugePages,
-    'ephemeral-storage': storage - reserved('ephemeral-storage') - threshold(config, 'ephemeral-storage', storage),
+    memory: memory - reserved('memory') - evictionThreshold(config, 'memory.available', memory) - hugePages,
+    'ephemeral-storage': storage - reserved('ephemeral-storage') - evictionThreshold(config, 'nodefs.available', storage),
   };
 }
 
@@ -27,14 +26,4 @@ export function allocatableWith(config: Fields, capacity: Amounts): Amounts {
 function cpusIn(list: unknown): number {
   const ranges = typeof list === 'string' ? [...list.matchAll(/(\d+)(?:-(\d+))?/g)] : [];
   return ranges.reduce((sum, [, first = '', last = first]) => sum + Number(last) - Number(first) + 1, 0);
-}
-
-/** One threshold in the file removes the defaults of all others, unless the kubelet merges them. */
-function threshold(config: Fields, resource: keyof typeof THRESHOLDS, capacity: number): number {
-  const [signal, usual] = THRESHOLDS[resource];
-  const hasDefaults = (config['evictionHard'] ?? undefined) === undefined || config['mergeDefaultEvictionSettings'] === true;
-  const given = fieldsOf(config['evictionHard'])[signal] ?? (hasDefaults ? usual : '0');
-  if (typeof given !== 'string' || !given.endsWith('%')) return amountOf(resource, given);
-  // The kubelet reads 100% as no threshold.
-  return given === '100%' ? 0 : Math.floor((capacity * Number.parseFloat(given)) / 100);
 }

@@ -16,6 +16,12 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     ['write /var/lib/etcd/member/wal/0.tmp: no space left on device'],
     { disks: 'a 9000 1 8000 9% /\nb 1024 1024 0 100% /var/lib/etcd\n' },
   ],
+  [
+    'disk-full',
+    'the kubelet of n takes no pods, because too little of a disk is free: / has 30000 MiB of 250000 MiB (12%)',
+    [],
+    { disks: 'a 256000000 1 30720000 88% /\nb 2048 0 2048 0% /run\n', conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n' },
+  ],
   ['disk-full', 'a disk of n is full', ['mkdir: cannot create directory: No space left on device'], {}],
   [
     'disk-full',

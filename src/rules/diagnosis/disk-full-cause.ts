@@ -22,7 +22,7 @@ export const diskFullCause: CauseRule = {
     // The disk may have free space again, while the logs still contain the error.
     if (own === undefined && pressure === undefined && !isShort(place, facts)) return undefined;
     return {
-      what: words(node, place, facts),
+      what: own === undefined && !isShort(place, facts) ? pressureWords(node, facts) : words(node, place, facts),
       seen: found === undefined ? [`DiskPressure: ${pressure?.message ?? ''}`] : evidence.output.includes(found.line) ? [] : [found.line],
     };
   },
@@ -43,6 +43,14 @@ function words(node: string, place: DiskRoom | undefined, { withoutInodes }: Tro
   // The disk may have free space again, because programs remove their unfinished files.
   if (!isShort(place, { withoutInodes })) return `the disk at ${mountPoint} of ${node} was full: its size is only ${mebibytes(sizeBytes)}`;
   return `the disk at ${mountPoint} of ${node} is full: ${mebibytes(availableBytes)} of ${mebibytes(sizeBytes)} are free`;
+}
+
+/** The kubelet's limits are percentages, so this names the disk with the smallest free part. */
+function pressureWords(node: string, { disks }: TroubleFacts): string {
+  const percentFree = ({ availableBytes, sizeBytes }: DiskRoom): number => (100 * availableBytes) / sizeBytes;
+  const [disk] = disks.filter(({ sizeBytes }) => sizeBytes > 0).sort((a, b) => percentFree(a) - percentFree(b));
+  const what = `the kubelet of ${node} takes no pods, because too little of a disk is free`;
+  return disk === undefined ? what : `${what}: ${disk.mountPoint} has ${mebibytes(disk.availableBytes)} of ${mebibytes(disk.sizeBytes)} (${Math.floor(percentFree(disk))}%)`;
 }
 
 function isShort(place: DiskRoom | undefined, { withoutInodes }: Pick<TroubleFacts, 'withoutInodes'>): boolean {

@@ -1,4 +1,5 @@
 import type { PlaceFact } from '../../facts/preflight/preflight-facts.ts';
+import type { FreshMachine } from './preflight-input.ts';
 import { defineMachineRule } from './preflight-rule.ts';
 import { DATA_DIRS } from '../../model/node-system.ts';
 
@@ -27,20 +28,23 @@ export const diskFull = defineMachineRule({
   title: 'there is too little disk space',
   why: 'programs and images do not fit, etcd stops when the disk is full, and the kubelet evicts pods when it is nearly full',
   fix: 'free space, or give these directories a larger disk',
-  judgeMachine: ({ node, preflight: { places, isPrepared } }) => {
-    // An earlier run has already used a part of this space.
-    if (isPrepared) return [];
-    const moved = {
-      ...(node.system?.containerdDataDir !== undefined && { [DATA_DIRS.containerd]: 0 }),
-      ...(node.system?.kubeletDataDir !== undefined && { [DATA_DIRS.kubelet]: 0 }),
-    };
-    const needed = neededOn(places, { ...NEEDED[node.role], ...moved });
-    return places.flatMap(({ path, availableBytes }) => {
-      const bytes = needed.get(path) ?? 0;
-      return availableBytes >= bytes ? [] : [`${path} has ${Math.floor(availableBytes / MEBIBYTE)} MiB free, and ${bytes / MEBIBYTE} MiB are needed`];
-    });
-  },
+  judgeMachine: shortagesOf,
 });
+
+/** One line for each directory in which the files do not fit. */
+export function shortagesOf({ node, preflight: { places, isPrepared } }: FreshMachine): readonly string[] {
+  // An earlier run has already used a part of this space.
+  if (isPrepared) return [];
+  const moved = {
+    ...(node.system?.containerdDataDir !== undefined && { [DATA_DIRS.containerd]: 0 }),
+    ...(node.system?.kubeletDataDir !== undefined && { [DATA_DIRS.kubelet]: 0 }),
+  };
+  const needed = neededOn(places, { ...NEEDED[node.role], ...moved });
+  return places.flatMap(({ path, availableBytes }) => {
+    const bytes = needed.get(path) ?? 0;
+    return availableBytes >= bytes ? [] : [`${path} has ${Math.floor(availableBytes / MEBIBYTE)} MiB free, and ${bytes / MEBIBYTE} MiB are needed`];
+  });
+}
 
 /** Needed bytes by directory. A directory without its own file system counts for `/var/lib`. */
 function neededOn(places: readonly PlaceFact[], parts: Readonly<Record<string, number>>): ReadonlyMap<string, number> {

@@ -25,6 +25,7 @@ import { clockSkew } from './clock-skew.ts';
 import { clusterUnhealthy } from './cluster-unhealthy.ts';
 import { cpusFew } from './cpus-few.ts';
 import { diskFull } from './disk-full.ts';
+import { diskPressure } from './disk-pressure.ts';
 import { diskSlow } from './disk-slow.ts';
 import { endpointNameTaken } from './endpoint-name-taken.ts';
 import { firewallActive } from './firewall-active.ts';
@@ -134,6 +135,7 @@ export const preflightRules: readonly PreflightRule[] = [
   notExecutable,
   pathBlocked,
   diskFull,
+  diskPressure,
   diskSlow,
   clusterUnhealthy,
   firewallActive,

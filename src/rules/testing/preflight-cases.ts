@@ -202,6 +202,14 @@ export const preflightCases: readonly PreflightCase[] = [
     '/var/lib has 4 MiB free, and 4096 MiB are needed',
   ],
   [
+    'a large disk with 12% free',
+    withPreflight('w-1', ['place|/var/lib|55897112|yes', 'place|/var/lib|31457280|/|yes|262144000']),
+    'disk-pressure',
+    'warning',
+    'w-1',
+    '/var/lib has 30.0 GiB of 250.0 GiB free. The limit imagefs.available is 37.5 GiB',
+  ],
+  [
     'a disk that hangs',
     withPreflight('cp-1', ['synced|0.3412', 'synced|'], ['synced|0.2987', ''], ['synced|1.93', '']),
     'disk-slow',
