@@ -225,4 +225,15 @@ describe('a cluster with a virtual address and single sign-on', () => {
     for (const machine of machines) expect(await read(machine, 'find /etc/kubewright/api-server/files /etc/kubewright/scheduler -type f')).toBe('');
     await isAsPlanned();
   });
+
+  it('adds an address to the running cluster without a restart', async () => {
+    const look = () => askEach(machines, (machine) => read(machine, 'crictl ps -q --name kube-apiserver'));
+    const before = await look();
+    edit(['endpoint'], { virtualAddress: ADDRESS });
+    await apply();
+    expect(await holders()).toHaveLength(1);
+    expect(await kubectl(operator, 'get', '--raw', '/readyz')).toBe('ok');
+    expect(await look()).toEqual(before);
+    await isAsPlanned();
+  });
 });
