@@ -1,9 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { testAdoption } from '../lab-support/adoption/adoption-tests.ts';
+import { backUpAndRestore } from '../lab-support/adoption/back-up-and-restore.ts';
 import { KUBESPRAY_LAB } from '../lab-support/adoption/foreign-cluster.ts';
 import { buildLikeKubespray } from '../lab-support/adoption/kubespray-cluster.ts';
 import { mustKubewright } from '../lab-support/kubewright.ts';
@@ -11,7 +9,7 @@ import { ask } from '../lab-support/on-machine.ts';
 import { kubectl } from '../lab-support/operator-kubectl.ts';
 
 const lab = testAdoption(KUBESPRAY_LAB, buildLikeKubespray, ['/proxy', '/move-etcd', '/kube-apiserver', '/kubelet', '/replace-balancer']);
-const { file, directory } = lab;
+const { file } = lab;
 const UNATTENDED = ['-f', file, '--yes', '--source', 'go'];
 const oldSecret = (): Promise<string> => kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}');
 
@@ -31,18 +29,6 @@ it('upgrades by one minor version, which replaces containerd', async () => {
 });
 
 it('backs up and restores, and a Secret from before the adoption stays readable', async () => {
-  const [key, identity] = [await generateX25519Identity(), join(directory, 'backup.key')];
-  writeFileSync(identity, key, { mode: 0o600 });
-  const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
-  const { name } = (parse(readFileSync(file, 'utf8')) as { readonly metadata: { readonly name: string } }).metadata;
-  await mustKubewright([
-    'restore',
-    (JSON.parse(made.stdout) as { readonly path: string }).path,
-    '--identity',
-    identity,
-    '--allow',
-    `restore=${name},replace=${name}`,
-    ...UNATTENDED,
-  ]);
+  await backUpAndRestore(lab);
   expect(await oldSecret()).toBe(btoa('kept'));
 });

@@ -44,8 +44,13 @@ grep 'server:' kubernetes/admin.conf kubernetes/kubelet.conf kubernetes/schedule
 systemctl is-active etcd kubelet kubewright-api-proxy
 tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline`;
 
-/** Units, manifests and servers of each machine, except the address that an API server advertises. */
-export const layoutOf = (machines: readonly Machine[]): Promise<ReadonlyMap<string, string>> => askEach(machines, (machine) => read(machine, LAYOUT));
+/** Asks with the login of the API server, because only that is in every layout. */
+const MEMBER_NAMES = `flag() { sed -n "s/.*--etcd-$1=//p" /etc/kubernetes/manifests/kube-apiserver.yaml; }
+curl -sSf --cacert "$(flag cafile)" --cert "$(flag certfile)" --key "$(flag keyfile)" -d '{}' "$(flag servers | cut -d , -f 1)/v3/cluster/member/list" | grep -o '"name":"[^"]*"'`;
+
+/** Units, manifests, servers and the names of etcd's members on each machine, except the address that an API server advertises. */
+export const layoutOf = (machines: readonly Machine[]): Promise<ReadonlyMap<string, string>> =>
+  askEach(machines, (machine) => read(machine, machine.role === 'worker' ? LAYOUT : `${LAYOUT}\n${MEMBER_NAMES}`));
 
 /** The IDs of all containers, except those of static pods and of kube-proxy. */
 export async function workloadContainers(operator: OperatorKubectl): Promise<readonly string[]> {
