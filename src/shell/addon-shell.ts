@@ -31,6 +31,18 @@ const COLUMNS = [
 /** Words of kubectl that print one line for each object of standard input that exists. No contents of Secrets are among it. */
 export const LISTING = ['get', '-f', '-', '--ignore-not-found', '--show-managed-fields', '-o', `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`];
 
+/** A text in JSON. awk and JavaScript read this pattern alike. */
+const JSON_TEXT = /"([^"\\]|\\.)*"/g;
+
+/** The fields of a manager with empty names. They still show that it has lost a field. */
+export const withoutFieldNames = (fields: string): string => fields.replaceAll(JSON_TEXT, '""');
+
+/** A filter that does the same for each manager in the lines of `LISTING`. */
+export const WITHOUT_FIELD_NAMES = command(
+  'awk',
+  String.raw`BEGIN { FS = OFS = "\t" } { for (i = ${COLUMNS.length}; i <= NF; i++) gsub(/${JSON_TEXT.source}/, "\"\"", $i); print }`,
+);
+
 /** Shell function `helm` for a step. It asks the node's own API server, and leaves no files. */
 export const HELM_SHELL = `helm() {
   ${OWN_URL}

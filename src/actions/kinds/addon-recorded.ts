@@ -3,7 +3,7 @@ import { ADDON_LABEL, recordIn, addonRecordName } from '../../facts/addons/addon
 import { refLines } from '../../facts/addons/object-listing.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
-import { listAppliedShell } from '../../shell/addon-shell.ts';
+import { listAppliedShell, WITHOUT_FIELD_NAMES } from '../../shell/addon-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
@@ -66,9 +66,12 @@ function recordedShell({ addon, state, about, digest }: AddonRecordedAction): st
   if (state === 'gone') return `${kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon))} > /dev/null`;
   const text = recordText(addon, about, { digest, pending: '' });
   if (state === 'noted') return `${command('printf', '%s', text)} | ${write('kubewright.notes')}`;
+  // A chart can make a key from a secret value, and more people can read a ConfigMap than a Secret.
+  const filter = about.hidden.length === 0 ? 'cat' : WITHOUT_FIELD_NAMES;
   return `${listAppliedShell(about.namespace)}
 list_applied
-${command('printf', '%s,"binaryData":{"objects":"%s"}}', text.slice(0, -1))} "$(gzip -n < "$KW_IN/listing" | base64 -w0)" | ${write('kubewright')}`;
+${filter} < "$KW_IN/listing" > "$KW_IN/recorded"
+${command('printf', '%s,"binaryData":{"objects":"%s"}}', text.slice(0, -1))} "$(gzip -n < "$KW_IN/recorded" | base64 -w0)" | ${write('kubewright')}`;
 }
 
 /** The digest of an add-on whose objects are as recorded. */

@@ -1,13 +1,15 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { FakeRoot } from '../../actions/testing/run-compiled.ts';
 import type { AddonRecords } from '../../facts/addons/addon-records.ts';
 import { parseListing } from '../../facts/addons/object-listing.ts';
 import { addonActions } from '../../planners/entries/addon-actions.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
+import { sha256 } from '../../util/sha256.ts';
 import type { AddonPlan, AddonRequest } from './plan-addons.ts';
 import { planAddons } from './plan-addons.ts';
 import { Workshop } from './workshop.ts';
@@ -21,15 +23,17 @@ const settings = (rest: object): object => ({ apiVersion: 'v1', kind: 'ConfigMap
 interface Seen {
   readonly listing?: string;
   readonly status?: string;
+  /** The secret values of the release, as JSON. */
+  readonly secrets?: string;
   readonly live?: object;
   readonly applied?: object;
   readonly conflict?: string;
 }
 
-function answerOf({ listing = '', status, live = {}, applied = live, conflict }: Seen): string {
+function answerOf({ listing = '', status, secrets = '', live = {}, applied = live, conflict }: Seen): string {
   const packed = (body: object): string => gzipSync(`${JSON.stringify(body)}\n#200\n`).toString('base64');
   const resources = [{ resource: 'configmaps', scope: 'Namespaced', responseKind: { kind: 'ConfigMap' } }];
-  const labels = { name: 'shop', version: '1', status, 'kubewright.dev/revision': '1' };
+  const labels = { name: 'shop', version: '1', status, 'kubewright.dev/revision': '1', 'kubewright.dev/secret-values': sha256(secrets).slice(0, 32) };
   const causes = conflict === undefined ? [] : [{ reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' }];
   const sections = {
     objects: listing,
@@ -98,6 +102,28 @@ describe('a secret value', () => {
       },
     ]);
     expect(JSON.stringify([changes, work[0]?.about])).not.toMatch(/\.(77|88|11)/);
+  });
+
+  it("stays out of the record's list of fields, which still shows a manual edit", async () => {
+    const site = new Site({ template: JSON.stringify(settings({ data: { KEY: 'admin' } })), key: 'N.88' });
+    const listing = (data: object): string => `v1\tConfigMap\tshop\tset"tin"gs\tu1\t1\tshop/shop\t\t\t\t\thelm=${JSON.stringify({ 'f:data': data })}\t\n`;
+    const applied = listing({ 'f:N.88': {}, 'k:{"name":"N.88\\"}': { '.': {} } });
+    const { about, digest } = (await site.records(SHOP))['shop']!;
+    const node = new FakeRoot();
+    onTestFinished(() => node.remove());
+    writeFileSync(node.at('listing'), applied);
+    node.standIn('cp', 'echo object > "$KW_IN/applied.helm"');
+    node.standIn('kubectl', `case "$*" in *' get '*) cat ${node.at('listing')} ;; *' apply '*) cat > ${node.at('record')} ;; esac`);
+    expect(node.run([{ role: 'goal', action: { kind: 'addon-recorded', addon: 'shop', state: 'applied', about, digest } }]).exitCode).toBe(0);
+    const stored = gunzipSync(Buffer.from((JSON.parse(node.read('record')) as { binaryData: { objects: string } }).binaryData.objects, 'base64')).toString();
+    expect(stored).not.toContain('88');
+
+    const roundTrips = async (then: string, now: string): Promise<number> => {
+      await site.plan(SHOP, { status: 'deployed', listing: now, secrets: '{"key":"N.88"}' }, { records: await site.records(SHOP, then) });
+      return site.roundTrips;
+    };
+    // Earlier records have the names.
+    for (const then of [stored, applied]) expect([await roundTrips(then, applied), await roundTrips(then, listing({ 'f:N.88': {} }))]).toEqual([1, 2]);
   });
 
   it('stays out of the plan if the chart accepts no other value', async () => {

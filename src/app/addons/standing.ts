@@ -2,7 +2,7 @@ import type { AddonRecord } from '../../facts/addons/addon-records.ts';
 import type { LiveAddons, ReleaseFact } from '../../facts/addons/live-addons.ts';
 import type { ListedObject } from '../../facts/addons/object-listing.ts';
 import { identityOf } from '../../model/api-object.ts';
-import { managerOf } from '../../shell/addon-shell.ts';
+import { managerOf, withoutFieldNames } from '../../shell/addon-shell.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { AddonInputs } from './addon-inputs.ts';
@@ -62,5 +62,6 @@ function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, l
 function hasChanged(addon: string, then: ListedObject, now: ListedObject | undefined): boolean {
   if (now === undefined) return then.ref.kind !== 'Job';
   const owned = ({ fields }: ListedObject): string => `${fields['helm'] ?? ''} ${fields[managerOf(addon)] ?? ''}`;
-  return now.uid !== then.uid || owned(now) !== owned(then) || (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion);
+  const ownsSame = owned(then) === owned(now) || owned(then) === withoutFieldNames(owned(now));
+  return now.uid !== then.uid || !ownsSame || (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion);
 }
