@@ -91,6 +91,15 @@ it('names a runtime in the main file before it goes', async () => {
   expect((await planOn(world, fileWith(RUNTIME))).json.allow).toEqual([]);
 });
 
+it('warns of a default runtime that neither the file nor a drop-in defines', async () => {
+  const world = bareWorld();
+  const flags = async (containerd: string) => (await planOn(world, fileWith(`containerd: { ${containerd} }`))).json.allow;
+  world.machine('w-1').write('/etc/containerd/conf.d/99-nvidia.toml', "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.nvidia]\n");
+  expect(await flags('defaultRuntime: nvidia')).toEqual(['runtime-undefined=cp-1', 'runtime-undefined=w-2']);
+  expect(await flags('defaultRuntime: nvidia, runtimes: { nvidia: {} }')).toEqual([]);
+  expect(await flags('defaultRuntime: runc')).toEqual([]);
+});
+
 it('fixes data folders and the size of pod ranges when the cluster is created, and resets the folders', async () => {
   const spec = 'containerd: { dataDir: /data/containerd }\nkubelet: { dataDir: /data/kubelet }\nnetwork: { nodePodPrefix: 25 }';
   const world = bareWorld();

@@ -72,6 +72,7 @@ import { ipv6Unfit } from './ipv6-unfit.ts';
 import { dataFolderChanged } from './data-folder-changed.ts';
 import { kernelSettingUnfit } from './kernel-setting-unfit.ts';
 import { runtimeDropped } from './runtime-dropped.ts';
+import { runtimeUndefined } from './runtime-undefined.ts';
 import { dataFolderProbes } from '../evidence/data-folders.ts';
 import { kubeadmCheck } from './kubeadm-check.ts';
 import { kubeletSettingOverridden } from './kubelet-setting-overridden.ts';
@@ -111,6 +112,7 @@ export const preflightRules: readonly PreflightRule[] = [
   programsInTheWay,
   runtimeReplaced,
   runtimeDropped,
+  runtimeUndefined,
   dataFolderChanged,
   kernelSettingUnfit,
   programShadowed,

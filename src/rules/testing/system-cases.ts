@@ -43,6 +43,7 @@ function member(runtime: NonNullable<HostFacts['runtime']>, system: Partial<Node
 
 export const systemPreflightCases: readonly PreflightCase[] = [
   ['a runtime in the main file', member([{ path: CONTAINERD_CONFIG, runtimes: ['runc', 'nvidia'] }]), 'runtime-dropped', 'warning', 'w-1', 'runtime nvidia'],
+  ['a misspelt default runtime', member([], { containerdConfig: 'default_runtime_name = "nvida"\n' }), 'runtime-undefined', 'warning', 'w-1', 'default runtime nvida'],
   [
     'another data folder',
     member([{ path: CONTAINERD_CONFIG, runtimes: [] }], { containerdDataDir: '/data/containerd' }),
