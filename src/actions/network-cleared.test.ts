@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Planned } from '../plan/plan.ts';
 import type { Action } from './action.ts';
@@ -42,11 +42,15 @@ describe('the packet filter', () => {
     expect(root.read('restored').trim().split('\n')).toEqual(['*filter', ':KUBE-FORWARD - [0:0]', '-D INPUT -m mark --mark 0x1 -j KUBE-FORWARD', '-X KUBE-FORWARD', 'COMMIT']);
   });
 
-  it('loses the tables of kube-proxy with their rules, but keeps a shared table that has rules', () => {
+  it.each([
+    ['kube-proxy', 'kube-proxy'],
+    ['calico', 'calico'],
+    ['flannel-ipv4', 'flannel-ipv6'],
+  ])('loses the table %s with its rules, but keeps a shared table that has rules', (four, six) => {
     for (const family of ['iptables', 'ip6tables']) for (const backend of ['nft', 'legacy']) root.lacks(`${family}-${backend}-save`);
     root.standIn('nft', `[ "$1" != list ] || echo 'ip daddr 10.96.0.1 accept'`);
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/filter', 'ip/kube-proxy', 'ip6/kube-proxy'] })]).exitCode).toBe(0);
-    expect(root.calls().filter((call) => call.includes('delete'))).toEqual(['nft delete table ip kube-proxy', 'nft delete table ip6 kube-proxy']);
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/filter', `ip/${four}`, `ip6/${six}`] })]).exitCode).toBe(0);
+    expect(root.calls().filter((call) => call.includes('delete'))).toEqual([`nft delete table ip ${four}`, `nft delete table ip6 ${six}`]);
   });
 
   it('loses the chains that a drain has made since the plan, but not similar ones from before the cluster', () => {
@@ -67,13 +71,31 @@ describe('the packet filter', () => {
     for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
     root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
     root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
-    for (const program of ['rm', 'ip', 'ipset', 'umount']) root.standIn(program);
+    for (const program of ['rm', 'ip', 'perl', 'umount']) root.standIn(program);
     const removed = (chains: readonly string[]): boolean => {
       expect(root.run([goal({ kind: 'network-cleared', links: [], chains, tables: [] })]).exitCode).toBe(0);
       return root.calls().some((call) => call.startsWith('rm ') && call.includes(path));
     };
     expect([removed(['KUBE-FORWARD']), removed([chain])]).toEqual([false, true]);
     expect(root.read('restored')).toContain(`-D INPUT -j ${chain}\n-X ${chain}`);
+  });
+
+  it("loses Calico's ipsets without the program ipset, its IPv6 routes and its pinned programs", () => {
+    for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    for (const program of ['rm', 'ip', 'perl', 'umount']) root.standIn(program);
+    expect(root.run([goal({ kind: 'network-cleared', links: ['vxlan.calico', 'bpfin.cali'], chains: [], tables: [] })]).exitCode).toBe(0);
+    for (const call of [/^perl -e.* cali\[46\]/ms, /^ip -6 route flush proto 80$/m, /^rm .*bpf\/ctlb/m, /^rm .*bpf\/tcx/m]) expect(root.read('calls')).toMatch(call);
+  });
+
+  it('is read with the legacy programs if the kernel lists tables, in a file whose size is always 0', () => {
+    for (const program of ['iptables-nft', 'ip6tables-nft', 'ip6tables-legacy']) root.lacks(`${program}-save`);
+    root.moves('/proc/net');
+    mkdirSync(root.at('proc/net'));
+    symlinkSync('/proc/version', root.at('proc/net/ip_tables_names'));
+    root.standIn('iptables-legacy-save', `cat ${put(root.at('rules'), RULES.join('\n'))}`);
+    root.standIn('iptables-legacy-restore', `cat >> ${root.at('restored')}`);
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], tables: [] })]).exitCode).toBe(0);
+    expect(root.read('restored')).toContain('-X KUBE-FORWARD');
   });
 
   it('loses the ipsets that rules of network policies named', () => {

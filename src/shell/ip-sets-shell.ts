@@ -1,5 +1,5 @@
 /**
- * `kw_ip_sets_away`: destroys the ipsets of network policies, whose rules are already gone. Nodes have no `ipset` program, so Perl asks the kernel itself (ipset's protocol 6 over
+ * `kw_ip_sets_away PATTERN`: destroys the ipsets with such names, whose rules are already gone. Nodes have no `ipset` program, so Perl asks the kernel itself (ipset's protocol 6 over
  * netlink). Debian always has Perl. Without it, the ipsets stay until the next boot and do nothing.
  */
 export const IP_SETS_SHELL = `
@@ -18,10 +18,10 @@ kw_ip_sets_away() {
       while (length $answer >= 16) {
         my ($size, $type) = unpack "LS", $answer;
         last READ if $type == 2 || $type == 3 || $size < 16;
-        $sets{$1} = 1 if substr($answer, 16, $size - 16) =~ /((?:inet6:)?KUBE-(?:SRC|DST)-[A-Z0-9]+)\\0/;
+        $sets{$1} = 1 if substr($answer, 16, $size - 16) =~ /\\0($ARGV[0])\\0/;
         $answer = substr $answer, ($size + 3) & ~3;
       }
     }
     for my $set (keys %sets) { ask($destroy, $request | $ack, attribute(2, "$set\\0")); recv $kernel, my $done, 4096, 0 }
-  ' || :
+  ' "$1" || :
 }`.trim();

@@ -96,7 +96,7 @@ kw_filters() {
   for family in iptables ip6tables; do
     command -v $family-nft-save > /dev/null && printf '%s-nft\\n' $family
     names=/proc/net/ip_tables_names; [ $family = iptables ] || names=/proc/net/ip6_tables_names
-    [ -s $names ] && command -v $family-legacy-save > /dev/null && printf '%s-legacy\\n' $family
+    grep -qs . $names && command -v $family-legacy-save > /dev/null && printf '%s-legacy\\n' $family
   done
   :
 }

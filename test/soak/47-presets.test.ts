@@ -80,7 +80,7 @@ describe.skipIf(!canRun('the test of the presets', 'images'))("presets with upst
   ])('%s with the kube-proxy mode %s passes verify, and reset leaves nothing of it', async (plugin, mode) => {
     const { machines, file } = await deploy({ network: { plugin }, kubeProxy: { mode } }, ['--vm']);
     await mustKubewright(['reset', '--yes', '--allow', `reset=${LAB.name}`, ...file]);
-    const left = '{ ip -o link; iptables-save; cat /proc/mounts; find /sys/fs/bpf /etc/sysctl.d; } | grep -iE "cilium|cali" || :';
+    const left = '{ ip -o link; iptables-save; nft list tables; cat /proc/mounts; find /sys/fs/bpf /etc/sysctl.d; } | grep -iE "cilium|cali" || :';
     for (const machine of machines) expect(await read(machine, left)).toBe('');
   });
 });

@@ -53,7 +53,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       ...pluginCleanup([...links, ...chains]).shown,
       ...links.map((link) => command('ip', 'link', 'delete', link)),
       ...(chains.length === 0 ? [] : [`iptables-restore --noflush   # without ${chains.join(' ')}`]),
-      ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}${isOfKubeProxy(table) ? '' : '   # if no rule is left in it'}`),
+      ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}${isUnshared(table) ? '' : '   # if no rule is left in it'}`),
     ].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
@@ -75,10 +75,10 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
       `for filter in $(kw_filters); do $filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
       ...pluginCleanup([...links, ...chains]).after,
-      ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, 'kw_ip_sets_away'] : []),
+      ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, command('kw_ip_sets_away', POLICY_SETS)] : []),
       ...tables.filter(isOfCluster).map((table) => {
         const words = command(...table.split('/'));
-        return `if command -v nft > /dev/null${isOfKubeProxy(table) ? '' : ` && is_empty ${words}`}; then nft delete table ${words} 2>/dev/null || :; fi`;
+        return `if command -v nft > /dev/null${isUnshared(table) ? '' : ` && is_empty ${words}`}; then nft delete table ${words} 2>/dev/null || :; fi`;
       }),
     ].join('\n'),
     inputs: [],
@@ -91,9 +91,10 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
 
 /** This chain exists where network policies are enforced. Their rules use ipsets. */
 const POLICY_CHAIN = 'KUBE-ROUTER-FORWARD';
+const POLICY_SETS = '(?:inet6:)?KUBE-(?:SRC|DST)-[A-Z0-9]+';
 
-/** In the mode nftables, kube-proxy shares its tables with nobody. */
-const isOfKubeProxy = (table: string): boolean => table.endsWith('/kube-proxy');
+/** With nftables, kube-proxy, Calico and flannel share their tables with nobody. */
+const isUnshared = (table: string): boolean => /\/(kube-proxy|calico|flannel-ipv[46])$/.test(table);
 
 /** Other software has made empty tables with other names. */
 const isOfCluster = (table: string): boolean => IS_TABLE.test(table);

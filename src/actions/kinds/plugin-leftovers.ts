@@ -1,3 +1,4 @@
+import { IP_SETS_SHELL } from '../../shell/ip-sets-shell.ts';
 import { command } from '../../shell/quote.ts';
 
 /** What a network plugin leaves on a node besides interfaces and chains. The ledger does not know these. */
@@ -26,8 +27,16 @@ const PLUGINS: readonly PluginLeftovers[] = [
     mark: /^(cali-|.*\.cali(co)?$)/,
     paths: ['/sys/fs/bpf/tc/globals/cali_*', '/run/calico', '/run/nodeagent', '/var/lib/calico', '/var/log/calico'],
     // Felix marks its routes with the protocol 80.
-    before: ['kw_unmount /run/calico', 'ip route flush proto 80 2> /dev/null || :'],
-    after: ['for set in $(ipset list -n 2> /dev/null); do case $set in cali[46]*) ipset destroy "$set" || : ;; esac; done'],
+    before: ['kw_unmount /run/calico', 'ip route flush proto 80 2> /dev/null || :', 'ip -6 route flush proto 80 2> /dev/null || :'],
+    after: [IP_SETS_SHELL, command('kw_ip_sets_away', 'cali[46][!-~]+')],
+  },
+  {
+    name: "Calico's eBPF data plane",
+    mark: /^bpf(in|out)\.cali$/,
+    // These pins keep its programs attached to control groups and interfaces (felix/bpf/bpfdefs).
+    paths: ['/sys/fs/bpf/ctlb', '/sys/fs/bpf/tcx/*_ingress', '/sys/fs/bpf/tcx/*_egress'],
+    before: [],
+    after: [],
   },
 ];
 
