@@ -56,3 +56,26 @@ it('the plan shows the changed field of a built-in add-on', async () => {
   const fields = [{ path: 'spec.template.spec.containers[metrics-server].image', from: '"example.com/other:1"' }];
   expect((await planOn(world, loadedOf(cluster))).json.addons).toMatchObject([{ name: 'metrics-server', operation: 'repair', objects: [{ fields, restarts: true }] }]);
 });
+
+it.each([
+  ['an add-on', [], SPEC],
+  ['flannel', ['host-local', 'loopback', 'portmap', 'tuning'], ''],
+])('with %s, the plan puts back %j of the CNI programs that a pod has replaced', async (_plugin, restored, spec) => {
+  const cluster = fileOf('1.36.3', spec);
+  const world = new SimWorld(cluster, new VirtualClock());
+  const machine = world.machine('w-1');
+  const replace = (): void => ['host-local', 'loopback', 'portmap', 'tuning'].forEach((name) => machine.write(`/opt/cni/bin/${name}`, 'other', { mode: '755' }));
+  const programs = async (): Promise<readonly string[]> => {
+    const actions = (await planOn(world, loadedOf(cluster))).plan.steps.flatMap((step) => step.actions);
+    return actions.flatMap(({ action }) => (action.kind === 'program' ? [action.path.replace('/opt/cni/bin/', '')] : [])).toSorted();
+  };
+  replace();
+  expect((await applyOn(world, loadedOf(cluster))).outcome?.failed).toEqual([]);
+  expect(machine.file('/opt/cni/bin/portmap').type).toBe('link');
+  replace();
+  expect(await programs()).toEqual(restored);
+  machine.remove('/opt/cni/bin/portmap');
+  expect(await programs()).toContain('portmap');
+  expect((await resetOn(world, loadedOf(cluster))).outcome?.failed).toEqual([]);
+  expect(machine.file('/opt/cni/bin/bridge').type).toBe('absent');
+});

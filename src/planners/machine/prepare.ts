@@ -17,6 +17,7 @@ import { artifactRef, blobOf } from './artifact-refs.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { after, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
+import { CNI_DIR, CNI_PLUGINS, ownCniPrograms } from './cni-programs.ts';
 import { fetchOf } from './fetch-of.ts';
 import { hasForeignRuntime } from './foreign-runtime.ts';
 import { fileOfNode } from './file-of-node.ts';
@@ -48,7 +49,6 @@ import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 import { keepalivedActions } from './keepalived-actions.ts';
 
 const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
-const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -257,7 +257,7 @@ function programActions(planning: Planning, context: NodeContext, isRuntimeKept:
   // The ctr of containerd 1 lacks flags with which images are imported. kubewright's own works with that containerd.
   const kept = programsOf(planning.parts.runtime).filter((name) => name !== 'ctr' || !hasForeignRuntime(planning, context));
   if (isRuntimeKept) return now.filter((name) => !kept.includes(name)).map(installer(planning, context, '/usr/local/bin'));
-  return [...now.map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
+  return [...now.map(installer(planning, context, '/usr/local/bin')), ...ownCniPrograms(planning, context).map(installer(planning, context, CNI_DIR))];
 }
 
 /**
@@ -284,7 +284,10 @@ export function runtimeActions(planning: Planning, context: NodeContext): readon
 }
 
 function runtimePrograms(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
-  return [...programsOf(planning.parts.runtime).map(installer(planning, context, '/usr/local/bin')), ...CNI_PLUGINS.map(installer(planning, context, '/opt/cni/bin'))];
+  return [
+    ...programsOf(planning.parts.runtime).map(installer(planning, context, '/usr/local/bin')),
+    ...ownCniPrograms(planning, context).map(installer(planning, context, CNI_DIR)),
+  ];
 }
 
 /** The kubelet, and the kubectl of the same version. */
