@@ -18,3 +18,24 @@ it("Calico without kube-proxy reaches the API through each node's proxy", () => 
   const presetValues = { installation: { calicoNetwork: { linuxDataplane: 'BPF' } }, kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) } };
   expect(entries).toMatchObject([{ isNetwork: true, presetValues }]);
 });
+
+it("Calico's pools have every field that its operator would fill in", () => {
+  const spec = 'network: { plugin: calico, ipv6: { podCIDR: "fd00:1::/56", serviceCIDR: "fd00:2::/112" } }';
+  const nodes = ['{ name: cp-1, address: 10.0.0.11, ipv6Address: "fd00::11", role: control-plane }'];
+  const filled = { allowedUses: ['Workload', 'Tunnel'], assignmentMode: 'Automatic', disableNewAllocations: false, nodeSelector: 'all()' };
+  const ipPools = [
+    { ...filled, name: 'default-ipv4-ippool', blockSize: 26 },
+    { ...filled, name: 'default-ipv6-ippool', blockSize: 122, cidr: 'fd00:1::/56' },
+  ];
+  const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
+  expect(result.ok ? result.cluster.addonEntries : result.problems).toMatchObject([{ presetValues: { installation: { calicoNetwork: { ipPools } } } }]);
+});
+
+it.each([
+  ['calico', '{}', ['calico-endpoint-local']],
+  ['calico', '{ values: { kubernetesServiceEndpoint: { host: 10.0.0.100, port: "6443" } } }', []],
+  ['cilium', '{}', []],
+])('%s without kube-proxy and with the entry %s has the warnings %j', (plugin, entry, codes) => {
+  const spec = `network: { plugin: ${plugin} }\nkubeProxy: { mode: none }\naddons: { charts: { ${plugin}: ${entry} } }`;
+  expect(loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions)).toMatchObject({ warnings: codes.map((code) => ({ code })) });
+});

@@ -53,6 +53,15 @@ function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWi
 /** The images that the operator starts with these values. */
 const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map((name) => `quay.io/calico/${name}:${presetCharts.calico.version}`);
 
+/**
+ * The operator writes its defaults for missing fields into the list of pools (pkg/controller/ippool/defaults.go). That list has only one owner, so every plan
+ * would want to remove them again.
+ */
+function calicoPool(cidr: string, family: 4 | 6): Values {
+  const defaults = { allowedUses: ['Workload', 'Tunnel'], assignmentMode: 'Automatic', disableNewAllocations: false, nodeSelector: 'all()' };
+  return { ...defaults, name: `default-ipv${family}-ippool`, blockSize: family === 4 ? 26 : 122, cidr, encapsulation: 'VXLAN', natOutgoing: 'Enabled' };
+}
+
 /** Without kube-proxy, Calico's eBPF data plane implements services. */
 function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
   const dataplane = kubeProxyMode === 'none' ? 'BPF' : kubeProxyMode === 'nftables' ? 'Nftables' : 'Iptables';
@@ -64,7 +73,7 @@ function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset 
         linuxDataplane: dataplane,
         nodeAddressAutodetectionV4: { kubernetes: 'NodeInternalIP' },
         ...(network.ipv6 !== undefined && { nodeAddressAutodetectionV6: { kubernetes: 'NodeInternalIP' } }),
-        ipPools: [network.podCIDR, ...(network.ipv6 === undefined ? [] : [network.ipv6.podCIDR])].map((cidr) => ({ cidr, encapsulation: 'VXLAN', natOutgoing: 'Enabled' })),
+        ipPools: [calicoPool(network.podCIDR, 4), ...(network.ipv6 === undefined ? [] : [calicoPool(network.ipv6.podCIDR, 6)])],
       },
     },
     ...(kubeProxyMode === 'none' && { kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) } }),

@@ -158,6 +158,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'ipv6-address-missing': [clusterText({ spec: 'network: { ipv6: {} }', nodes: [`¦${controlPlane(1)}`] })],
   'ipv6-address-unused': [nodes(controlPlane(1, '¦ipv6Address: "2001:db8::1"'))],
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
+  'calico-endpoint-local': [spec('network: { plugin: calico }\nkubeProxy: { mode: ¦none }')],
   'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
 
   'virtual-address-invalid': [endpoint('virtualAddress: ¦10.0.0.100/24'), endpoint('virtualAddress: ¦k8s.example.com')],

@@ -150,6 +150,11 @@ export const problemCodes = {
     'flannel does not implement services, so no pod would reach DNS or the API',
     'choose another mode, or a network plugin that replaces kube-proxy',
   ),
+  'calico-endpoint-local': warning(
+    'Calico without kube-proxy has no address of the API that pods can reach',
+    "its operator gives all its pods the address of the node's own proxy. calico-kube-controllers cannot reach that, so it frees no leaked pod addresses",
+    'keep kube-proxy, or write the host and port of a load balancer for the API under spec.addons.charts.calico.values.kubernetesServiceEndpoint',
+  ),
   'kube-proxy-config-unused': warning('settings of kube-proxy have no effect', 'they belong to another mode than spec.kubeProxy.mode', 'remove them, or change the mode'),
 
   'virtual-address-invalid': form('is not an IPv4 address', 'a control plane adds exactly this address to its network interface', 'four decimal numbers, like 10.0.0.100'),

@@ -1,4 +1,5 @@
 import type { SpecFinding } from '../problem.ts';
+import type { PartlyClusterFile } from '../salvage.ts';
 import type { Check } from './check.ts';
 
 /** Groups of KubeProxyConfiguration that only the mode of the same name reads. The mode ipvs also reads the group `iptables`. */
@@ -15,6 +16,7 @@ export const checkKubeProxy: Check = (file, { isRefused }) => {
   const unused = Object.keys(config).filter((field) => mode === 'none' || (OF_ONE_MODE.includes(field) && field !== mode));
   return [
     ...needed,
+    ...(mode === 'none' ? calicoFindings(file) : []),
     ...unused.map((field): SpecFinding => ({
       code: 'kube-proxy-config-unused',
       path: ['spec', 'kubeProxy', 'config', field],
@@ -23,3 +25,9 @@ export const checkKubeProxy: Check = (file, { isRefused }) => {
     })),
   ];
 };
+
+/** The operator of Calico 3.31 has one address of the API for pods in the node's network and for other pods (pkg/controller/k8sapi). */
+function calicoFindings({ spec }: PartlyClusterFile): readonly SpecFinding[] {
+  if (spec?.network?.plugin !== 'calico' || spec.addons?.charts?.['calico']?.values?.['kubernetesServiceEndpoint'] !== undefined) return [];
+  return [{ code: 'calico-endpoint-local', path: ['spec', 'kubeProxy', 'mode'], message: 'with mode: none, calico-kube-controllers cannot reach the API' }];
+}
