@@ -26,7 +26,7 @@ const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
     'os\\.sysctls|(containerd|kubelet)\\.config|addons\\.metricsServer|endpoint\\.(mode|workerPort|external)',
-    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|scheduler|etcd|(containerd|kubelet)\\.config)`,
+    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)`,
     `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
   ].join('|')}))(\\.|$)`,
 );

@@ -1,7 +1,11 @@
 import { AppError } from '../../errors/app-error.ts';
 import { hasMovedEtcd, recordOn, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import { ownKubeletProbes } from '../../facts/own-kubelet.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { checkNodes } from '../../planners/adopt/check/check-nodes.ts';
+import { Notes } from '../../planners/adopt/check/notes.ts';
 import { planFinish } from '../../planners/adopt/plan-finish.ts';
 import { planUndo, undoProbes } from '../../planners/adopt/plan-undo.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
@@ -21,13 +25,13 @@ function refuse(message: string, hint: string, details: readonly string[] = []):
 /** Plans the way back to the layout from before the adoption. Changes nothing. */
 export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
   const { cluster, desired } = loaded;
-  const look = await lookAtAll(cluster, undoProbes, context);
+  const look = await lookAtAll(cluster, [...undoProbes, ...ownKubeletProbes], context);
   const state = adoptionStateOf(look.facts);
   if (state === 'finishing' || state === 'finished') refuse('adopt --finish has ended the way back', 'keep the cluster with kubewright, or build a new one');
   const moved = knownHosts(look.snapshot).flatMap(([name, host]) => (hasMovedEtcd(host) ? [name] : []));
   if (moved.length > 0)
     refuse(`${moved.join(', ')} changed the members of etcd, which cannot be undone`, state === 'converted' ? 'run kubewright adopt --finish' : 'continue with kubewright adopt');
-  refuseMissingNodes(loaded, look);
+  refuseOtherNodes(loaded, look);
   // Before these states and after them, a node may have no record.
   const lost = knownHosts(look.snapshot).filter(([, host]) => recordOn(host) === undefined && (state === 'begun' || state === 'converted'));
   if (lost.length > 0) refuse(`${lost.map(([name]) => name).join(', ')} cannot go back without ${ADOPTION_RECORD}`, 'put the folder back, or complete the adoption');
@@ -43,17 +47,25 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
 
 /** Plans the end of the way back. Changes nothing. */
 export async function planAdoptionFinish(loaded: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
-  const look = await lookAtAll(loaded.cluster, [recordProbe], context);
+  const look = await lookAtAll(loaded.cluster, [recordProbe, ...ownKubeletProbes], context);
   const state = adoptionStateOf(look.facts);
   if (state === 'none' || state === 'begun') refuse('the cluster is not converted', 'run kubewright adopt first');
   if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
+  refuseOtherNodes(loaded, look);
   return runnable(loaded, look, planFinish(look.snapshot, loaded.desired));
 }
 
-/** The shared settings go back for all nodes, so a node that kept kubewright's proxy would lose the API. */
-function refuseMissingNodes({ cluster, path }: LoadedCluster, { facts }: WholeLook): void {
-  const missing = Object.keys(facts.nodes).filter((name) => cluster.nodes.every((node) => node.name !== name));
-  if (missing.length > 0) refuse(`${path} lacks ${missing.join(', ')}`, 'list every node of the cluster');
+/** The file may have changed since the adoption. Its roles and addresses decide what is restored, and a node that it lacks would be left behind. */
+function refuseOtherNodes({ cluster, path }: LoadedCluster, { facts, snapshot }: WholeLook): void {
+  const hosts = new Map(knownHosts(snapshot));
+  const nodes = cluster.nodes.flatMap(({ name, role, address }) => {
+    const host = hosts.get(toHostId(name));
+    return host === undefined ? [] : [{ name, role, address: address.openFor(name), host }];
+  });
+  const notes = new Notes();
+  checkNodes({ facts, nodes }, notes);
+  const details = notes.findings().flatMap(({ node, evidence }) => evidence.map((line) => (node === undefined ? line : `${node}: ${line}`)));
+  if (details.length > 0) refuse(`the nodes of ${path} are not those of the cluster`, 'list every node with its name, role and address', details);
 }
 
 function runnable({ cluster }: LoadedCluster, { snapshot }: WholeLook, plan: DeployPlan): RunnablePlan {

@@ -17,8 +17,9 @@ import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 import { parseReported } from '../../model/reported.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
+import { REPLACED_UNIT_FILES } from '../../planners/adopt/check/read-kubelets.ts';
 import { movesEtcd, withEtcdParts } from '../../planners/adopt/etcd-move.ts';
-import { controlPlanesOf, hasEtcdUnit } from '../../planners/adopt/found-cluster.ts';
+import { BALANCER_SETTINGS, controlPlanesOf, hasEtcdUnit } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../../planners/adopt/found-cluster.ts';
 import { peerURLOf } from '../../planners/deploy/planning.ts';
 import { OWN_MEMBER } from '../../shell/kubectl.ts';
@@ -60,7 +61,12 @@ function fileOf(host: HostFacts, program: 'kube-apiserver' | 'kube-scheduler', f
 
 function requestFor(host: HostFacts): SurveyRequest {
   const named = [...Object.values(FILE_FLAGS), { component: 'apiServer', flag: ENCRYPTION_FLAG } as const];
-  const paths = [kubeletConfigPath(host), ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? [])];
+  const paths = [
+    kubeletConfigPath(host),
+    ...REPLACED_UNIT_FILES,
+    ...BALANCER_SETTINGS.values(),
+    ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? []),
+  ];
   const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) => fileOf(host, 'kube-apiserver', flag));
   const servers = parseReported('servers', valueOf(componentOf(host, 'kube-apiserver'), 'etcd-servers') ?? '')?.split(',') ?? [OWN_MEMBER];
   return {

@@ -7,6 +7,8 @@ const recordSchema = z.object({
   desired: z.string(),
   /** The old server of each kubeconfig, by its path. */
   servers: z.record(z.string(), z.string()),
+  /** The name that `audit --fix` had written into `/etc/hosts`. */
+  endpoint: z.string().optional(),
   /** etcd ran as a unit. */
   hadEtcdUnit: z.boolean(),
   /** `joins`: a control plane without a member of etcd. `leaves`: a worker with one. */
@@ -37,6 +39,9 @@ export const hasMovedEtcd = ({ files }: Pick<HostFacts, 'files'>): boolean => fi
 
 /** A line in `/etc/hosts` of an adopted node. Its older pods do not have the endpoint's name, and do not use it. */
 export const ADOPTED_REMARK = '# kubewright has adopted this node';
+
+/** Ends the line of `/etc/hosts` that keeps another name of the endpoint from `audit --fix`. */
+export const EARLIER_ENDPOINT_REMARK = '# the API endpoint before the adoption';
 
 /** Needs the text of `/etc/hosts`. */
 export function isAdopted({ files }: Pick<HostFacts, 'files'>): boolean {

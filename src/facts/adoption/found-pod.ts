@@ -3,11 +3,11 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 
 const podSchema = z.object({
-  spec: z.object({
+  spec: z.looseObject({
     initContainers: z.array(z.unknown()).optional(),
     containers: z
       .array(
-        z.object({
+        z.looseObject({
           command: z.array(z.string()).default([]),
           args: z.array(z.string()).optional(),
           image: z.string().default(''),

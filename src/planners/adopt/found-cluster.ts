@@ -65,8 +65,12 @@ export function withUsualPki(text: string, { files }: Pick<HostFacts, 'files'>):
   return text === folder ? PKI_DIR : text.replaceAll(`${folder}/`, `${PKI_DIR}/`);
 }
 
-/** The manifests with which Kubespray serves the API on the loopback of workers. */
-export const LOCAL_BALANCERS: readonly string[] = ['nginx-proxy.yml', 'haproxy.yml'].map((name) => `${MANIFESTS_DIR}/${name}`);
+/** The manifests with which Kubespray serves the API on the loopback of workers, each with the file of its settings. */
+export const BALANCER_SETTINGS: ReadonlyMap<string, string> = new Map([
+  [`${MANIFESTS_DIR}/nginx-proxy.yml`, '/etc/nginx/nginx.conf'],
+  [`${MANIFESTS_DIR}/haproxy.yml`, '/etc/haproxy/haproxy.cfg'],
+]);
+export const LOCAL_BALANCERS: readonly string[] = [...BALANCER_SETTINGS.keys()];
 
 export const balancersOf = ({ role, survey }: FoundNode): readonly string[] => (role === 'worker' ? LOCAL_BALANCERS.filter((path) => survey.texts.has(path)) : []);
 

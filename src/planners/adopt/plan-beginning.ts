@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
-import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
+import { ADOPTED_REMARK, EARLIER_ENDPOINT_REMARK } from '../../facts/adoption/adoption-record.ts';
 import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
 import { encryptionFactsKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -76,7 +76,7 @@ function withAdoptedHosts(planning: Planning, { context, found }: AdoptedNode, p
   if (planned.action.kind !== 'file' || planned.action.path !== HOSTS_FILE || now?.type !== 'file') return planned;
   const { text = '' } = now;
   if (text.includes(ADOPTED_REMARK)) return planned;
-  const earlier = endpointsIn(text).flatMap((name) => (name === endpoint.host ? [] : [`127.0.0.1 ${name} # the API endpoint before the adoption`]));
+  const earlier = endpointsIn(text).flatMap((name) => (name === endpoint.host ? [] : [`127.0.0.1 ${name} ${EARLIER_ENDPOINT_REMARK}`]));
   return goal(
     fileOfNode(planning, context, { path: HOSTS_FILE, mode: now.mode, text: hostsText(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), endpoint) }),
   );
@@ -84,7 +84,9 @@ function withAdoptedHosts(planning: Planning, { context, found }: AdoptedNode, p
 
 function recordGoal({ planning, desired }: Adoption, { found }: AdoptedNode): Planned<Action> {
   const servers = kubeconfigsOf(found.role).map((path) => [path, found.host.kubeconfigs[path]?.server ?? ''] as const);
-  const record: AdoptionRecord = { desired, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) || found.etcd === 'leaves', etcd: found.etcd };
+  const hosts = found.host.files[HOSTS_FILE];
+  const [endpoint] = endpointsIn(hosts?.type === 'file' ? (hosts.text ?? '') : '');
+  const record: AdoptionRecord = { desired, endpoint, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) || found.etcd === 'leaves', etcd: found.etcd };
   const ofControlPlane = (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const).map(manifestPath).filter((path) => found.survey.texts.has(path));
   return goal({ kind: 'adoption-begun', record: planning.board.texts.add(`${JSON.stringify(record, undefined, 2)}\n`), manifests: [...ofControlPlane, ...balancersOf(found)] });
 }

@@ -76,7 +76,8 @@ export function planUndo({ cluster, desired, snapshot }: UndoInput): { readonly 
   inGroups(turns, nodes, (node, own) => planKubelet(board, node, own));
   for (const { context, record } of controlPlanes) {
     planKubeconfigs(board, context, record.servers, turns);
-    for (const component of controlPlaneComponents) planManifest(board, context, component, turns);
+    const hadEtcdPod = !record.hadEtcdUnit && record.etcd !== 'joins';
+    for (const component of controlPlaneComponents) if (component !== 'etcd' || hadEtcdPod) planManifest(board, context, component, turns);
   }
   for (const { context } of controlPlanes.filter(({ record }) => record.hadEtcdUnit)) {
     const actions = [goal({ kind: 'etcd-unit', health: healthOf('apiServer', context, []) })];
@@ -155,7 +156,8 @@ function planManifest(board: DraftBoard, context: NodeContext, component: Contro
   const text = keptText(board, context, path)?.text.replaceAll(/--advertise-address=[\d.]+/g, `--advertise-address=${address.openFor(name)}`);
   const now = board.read(hostId, fileKey(path));
   const command = text === undefined ? undefined : commandIn(text, program);
-  if (text === undefined || command === undefined) return;
+  // The new manifest names files that the last steps remove.
+  if (text === undefined || command === undefined) return void turns.refuse(id, hostId, `${keptManifest(path)} is missing or damaged. Put it back, or complete the adoption`);
   if (now?.type !== 'file' || now.text === undefined || holdsCredential(now.text))
     return void turns.refuse(id, hostId, `${path} is missing, or contains a secret. Copy ${keptManifest(path)} there, then run the command again`);
   const settings = goal({

@@ -1,16 +1,19 @@
 import type { Action } from '../../actions/action.ts';
+import { fileAction } from '../../actions/kinds/file.ts';
+import { EARLIER_ENDPOINT_REMARK } from '../../facts/adoption/adoption-record.ts';
 import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
 import { fileKey, ledgerKey } from '../../facts/keys.ts';
 import { MANIFESTS_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { formOf } from '../../facts/ledger/ledger-facts.ts';
 import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { parseReported } from '../../model/reported.ts';
 import type { HostId, Planned } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { goal, means } from '../board/step-types.ts';
 import { API_PROXY_CONFIG } from '../files/api-proxy.ts';
-import { HOSTS_FILE } from '../files/system.ts';
-import { editedHosts, hostsActions } from '../reset/plan-machine-reset.ts';
+import { HOSTS_FILE, hostsText, withoutEndpoint } from '../files/system.ts';
+import { editedHosts } from '../reset/plan-machine-reset.ts';
 import { decideWhatGoes } from '../reset/what-goes.ts';
 import { isKubeletPath } from './kubelet-paths.ts';
 
@@ -29,8 +32,19 @@ function changedItems(ledger: LedgerFacts): readonly LedgerItem[] {
 
 export const kubeletItems = (ledger: LedgerFacts): readonly LedgerItem[] => changedItems(ledger).filter(({ path }) => isKubeletPath(path));
 
+/** Keeps the lines that others have added since. The endpoint of `audit --fix` gets its line back, because the old kubeconfigs name it. */
+function hostsGoals(board: DraftBoard, hostId: HostId, endpoint: string | undefined): readonly Planned<Action>[] {
+  const now = board.read(hostId, fileKey(HOSTS_FILE));
+  if (now?.type !== 'file' || now.text === undefined) return [];
+  const host = endpoint === undefined ? undefined : parseReported('host', endpoint);
+  const rest = withoutEndpoint(now.text);
+  const lines = rest.split('\n').filter((line) => !line.endsWith(EARLIER_ENDPOINT_REMARK));
+  const text = host === undefined ? rest : hostsText(lines.join('\n'), { host });
+  return [goal(fileAction({ path: HOSTS_FILE, mode: now.mode, owner: now.owner, content: board.texts.contentOf(text) }, now))];
+}
+
 /** Removes the rest, when nothing uses the proxy or kubeadm's certificates for etcd any more. */
-export function machineUndoActions(board: DraftBoard, hostId: HostId, { hadEtcdUnit }: AdoptionRecord): readonly Planned<Action>[] {
+export function machineUndoActions(board: DraftBoard, hostId: HostId, { hadEtcdUnit, endpoint }: AdoptionRecord): readonly Planned<Action>[] {
   const ledger = board.read(hostId, ledgerKey);
   if (ledger === undefined) return [];
   const rest = changedItems(ledger).filter(({ path }) => !isKubeletPath(path));
@@ -41,7 +55,7 @@ export function machineUndoActions(board: DraftBoard, hostId: HostId, { hadEtcdU
   return [
     ...started.map((unit) => means({ kind: 'unit-absent', unit, files: [] })),
     goal({ kind: 'given-back', items: items.filter(({ path }) => !started.includes(path)) }),
-    ...hostsActions(board, hostId, { isEdited: editedHosts(ledger) }),
+    ...(editedHosts(ledger) ? hostsGoals(board, hostId, endpoint) : []),
     goal({ kind: 'adoption-closed', how: 'undone', hadEtcdUnit }),
   ];
 }

@@ -96,7 +96,7 @@ function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFact
 }
 
 /** If others have changed the file since, it is edited: only the endpoint's line is removed. */
-export function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
+function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
   const now = board.read(hostId, fileKey(HOSTS_FILE));
   if (!isOurs || now?.type !== 'file' || now.text === undefined) return [];
   return [goal(fileAction({ path: HOSTS_FILE, mode: now.mode, owner: now.owner, content: board.texts.contentOf(withoutEndpoint(now.text)) }, now))];

@@ -88,8 +88,8 @@ export async function reasonsAgainst(world: SimWorld, loaded = draft): Promise<s
 }
 
 /** The cluster file as the check completes it. Throws if the check rejects the cluster. */
-export async function completedFile(world: SimWorld): Promise<LoadedCluster> {
-  const { loaded, report } = await checkOn(world);
-  if (loaded === undefined || report.findings.some(({ severity }) => severity === 'error')) throw new Error(await reasonsAgainst(world));
+export async function completedFile(world: SimWorld, given = draft): Promise<LoadedCluster> {
+  const { loaded, report } = await checkOn(world, given);
+  if (loaded === undefined || report.findings.some(({ severity }) => severity === 'error')) throw new Error(await reasonsAgainst(world, given));
   return load(loaded.text);
 }

@@ -5,15 +5,19 @@ import { API_SERVER_PORT } from '../../../model/cluster.ts';
 import { known } from '../../../plan/fact.ts';
 import { API_PROXY_UNIT } from '../../files/api-proxy.ts';
 import { HOSTS_FILE } from '../../files/system.ts';
-import { balancersOf, getsEtcdPod } from '../found-cluster.ts';
+import { BALANCER_SETTINGS, balancersOf, getsEtcdPod } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 const ETCD_METRICS_PORT = 2381;
 const ETCD_PORTS = [2379, 2380];
 
-/** Compares the nodes of the file with those of the cluster. This must hold for every run of an adoption, also for one that continues. */
-export function checkNodes({ facts, nodes }: FoundCluster, notes: Notes): void {
+interface ListedNodes extends Pick<FoundCluster, 'facts'> {
+  readonly nodes: readonly Omit<FoundNode, 'survey'>[];
+}
+
+/** Compares the nodes of the file with those of the cluster. This must hold for every run of an adoption, also for one that continues, undoes or finishes it. */
+export function checkNodes({ facts, nodes }: ListedNodes, notes: Notes): void {
   for (const { name, internalIPs } of Object.values(facts.nodes))
     if (!nodes.some((node) => node.name === name)) notes.reject('adopt-nodes', `the cluster has ${name} at ${internalIPs.join(', ')}, and the file does not`);
   for (const { name, role, address, host } of nodes) {
@@ -38,6 +42,7 @@ export function checkMachines({ facts, nodes }: FoundCluster, endpointPort: numb
     if (hosts?.type !== 'file' || hosts.text === undefined) reject(`${HOSTS_FILE} is not a regular text file of at most 64 KiB`);
     checkPorts(node, endpointPort, reject);
     checkStaticPods(node, notes);
+    checkBalancerPort(node, notes);
   }
   const hasBalancers = nodes.some((node) => balancersOf(node).length > 0);
   if (hasBalancers) notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
@@ -53,9 +58,21 @@ function checkStaticPods(node: FoundNode, notes: Notes): void {
       notes.reject('adopt-setting', `${path} uses ${SUPER_ADMIN_CONF}`, {
         node: name,
         why: 'kubewright deletes that file, because it bypasses RBAC',
-        fix: 'let the pod use admin.conf',
+        fix: 'replace super-admin.conf by admin.conf in that file. The pod then restarts, and an address that it holds may move to another node',
       });
     else notes.keeps(`the static pod ${path}. Nodes that join later do not get it`, name);
+  }
+}
+
+function checkBalancerPort(node: FoundNode, notes: Notes): void {
+  for (const path of balancersOf(node).flatMap((manifest) => BALANCER_SETTINGS.get(manifest) ?? [])) {
+    const port = /^[ \t]*(?:listen|bind)[ \t]+127\.0\.0\.1:(\d+)/m.exec(node.survey.texts.get(path) ?? '')?.[1];
+    if (port !== undefined && Number(port) !== API_SERVER_PORT)
+      notes.reject('adopt-setting', `${path} serves 127.0.0.1:${port}`, {
+        node: node.name,
+        why: `kubewright's proxy takes only the port ${API_SERVER_PORT}, so clients of the other one would lose the API`,
+        fix: `run Kubespray with loadbalancer_apiserver_port: ${API_SERVER_PORT}`,
+      });
   }
 }
 

@@ -45,6 +45,8 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
   if (name === 'advertise-address' && value !== node.address && controlPlanesOf(found).some(({ address }) => address === value))
     return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
+  // Kubespray sets it up to 2.31. The check rejects the reconciler that reads it.
+  if (name === 'apiserver-count') return { note: 'loses --apiserver-count, which has no effect' };
   if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
   return { flag };
 }

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
-import { addressInRange, isIPv4Address, parseRange } from '../../../model/ranges.ts';
+import { NODE_POD_RANGE_PREFIX, addressInRange, isIPv4Address, parseRange } from '../../../model/ranges.ts';
 import { plainVersion } from '../../../util/plain-version.ts';
 import { readYaml } from '../../changes/read-yaml.ts';
 import { controlPlanesOf, podOf, runningFlag } from '../found-cluster.ts';
-import type { FoundCluster } from '../found-cluster.ts';
+import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 const configuration = z.looseObject({
@@ -70,14 +70,27 @@ function readNetwork(found: FoundCluster, { networking: { podSubnet, serviceSubn
     notes.reject('adopt-network', `the ranges are ${podSubnet} and ${serviceSubnet}`, { fix: 'adopt takes only clusters with one IPv4 range each. Build a new cluster' });
   checkPlugin(found, notes);
   if (!isUsable) return;
-  const prefix = first && (runningFlag(first, 'kube-controller-manager', 'node-cidr-mask-size-ipv4') ?? runningFlag(first, 'kube-controller-manager', 'node-cidr-mask-size'));
+  const prefix = first && nodePrefixOf(first, podSubnet);
   notes.set(['spec', 'network'], {
     plugin: 'none',
     podCIDR: podSubnet,
     serviceCIDR: serviceSubnet,
-    ...(prefix !== undefined && prefix !== '24' && { nodePodPrefix: Number(prefix) }),
+    ...(prefix !== undefined && prefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: prefix }),
   });
   leaveAddons(notes, { domain: dnsDomain, address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10) });
+}
+
+/** The default size of Calico's blocks. */
+const BLOCK_PREFIX = 26;
+/** The controller manager splits a range into at most 2^16 parts. */
+const MOST_NODE_BITS = 16;
+
+/** If the network plugin assigns the addresses, the parts only limit the number of nodes. Parts of /24 would limit Kubespray's /18 to 64 nodes, and cannot change later. */
+function nodePrefixOf(node: FoundNode, podSubnet: string): number {
+  const flag = (name: string): string | undefined => runningFlag(node, 'kube-controller-manager', name);
+  const isUnused = flag('allocate-node-cidrs')?.toLowerCase() === 'false';
+  const usual = isUnused ? Math.min(BLOCK_PREFIX, (parseRange(podSubnet)?.prefix ?? 0) + MOST_NODE_BITS) : NODE_POD_RANGE_PREFIX;
+  return Number(flag('node-cidr-mask-size-ipv4') ?? flag('node-cidr-mask-size') ?? usual);
 }
 
 /** `import` also writes for a new cluster, where kubewright runs these itself. Here they would come in addition to the old ones. */
@@ -94,7 +107,7 @@ function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly addr
 /** Names that people may use stay in the certificates, also in those of later control planes. The name of a control plane stays only in its own. */
 function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: FoundConfiguration, notes: Notes): void {
   const certificates = controlPlanesOf(found).flatMap(({ host }) => host.certificates[`${PKI_DIR}/apiserver.crt`] ?? []);
-  const ofNodes = found.nodes.flatMap(({ name, address: own, host }) => [
+  const ofControlPlanes = controlPlanesOf(found).flatMap(({ name, address: own, host }) => [
     name,
     // Some clouds give it the prefix 32, which floating addresses have too.
     own,
@@ -103,7 +116,9 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
   ]);
   const ofKubeadm = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', `kubernetes.default.svc.${networking.dnsDomain}`];
   const service = parseRange(networking.serviceSubnet) && addressInRange(networking.serviceSubnet, 1);
-  const isOfNode = (name: string): boolean => ofNodes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
+  // What a worker reports about itself must not decide the names of the API servers.
+  const listed = found.nodes.flatMap(({ name, address }) => [name, address]);
+  const isOfNode = (name: string): boolean => listed.includes(name) || ofControlPlanes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
   const names = certificates
     .flatMap((each) => [...each.names, ...each.addresses])
     // An earlier adoption or `audit --fix` has added the name of an endpoint.

@@ -22,6 +22,10 @@ import { spread } from './spread.ts';
 /** What kubeadm requests for each component, and all that it writes below `resources`. */
 const REQUESTS: Readonly<Record<ControlPlaneComponent, string>> = { apiServer: 'cpu=250m', controllerManager: 'cpu=200m', scheduler: 'cpu=100m', etcd: 'cpu=100m,memory=100Mi' };
 
+/** The fields that kubeadm writes (kubeadm util/staticpod), and those that have a check of their own. */
+const OF_POD = /^(containers|initContainers|hostNetwork|priority|priorityClassName|securityContext|volumes)$/;
+const OF_CONTAINER = /^(name|image|imagePullPolicy|command|env|ports|resources|volumeMounts|(liveness|readiness|startup)Probe)$/;
+
 interface Source {
   readonly found: FoundCluster;
   readonly held: FoundConfiguration;
@@ -110,6 +114,8 @@ function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Note
     notes.reject('adopt-health', `${program} does not run with the flags in ${path}`, { node: node.name });
   if (holdsCredential(node.survey.texts.get(path) ?? '')) reject('contains a password, a token or a key');
   if (pod.containers.length > 1 || pod.initContainers !== undefined) reject('has further containers');
+  const others = [...Object.keys(pod).filter((key) => !OF_POD.test(key)), ...Object.keys(container).filter((key) => !OF_CONTAINER.test(key))];
+  if (others.length > 0) reject(`has ${others.join(', ')}`);
   checkVariables(node, program, container.env, notes);
   const resources = Object.entries(container.resources).map(
     ([group, amounts]) =>

@@ -2,11 +2,13 @@ import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../../facts/adoption/
 import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
 import { classifyField } from '../../../model/flag-table.ts';
+import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
 import { isFields, readYaml } from '../../changes/read-yaml.ts';
 import type { Fields } from '../../changes/read-yaml.ts';
 import { kubeletZeros } from '../../settings/kubelet-zeros.ts';
 import { runningFlag, runningFlags, withUsualPki } from '../found-cluster.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
@@ -70,7 +72,8 @@ export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
   const servers = first?.['clusterDNS'];
   const address = notes.settings.findLast(({ path }) => path.join('.') === 'spec.dns.address')?.value;
   notes.set(['spec', 'dns', 'clusterDNS'], JSON.stringify(servers) === JSON.stringify([address]) ? undefined : servers);
-  if ([...running.values()].every((fields) => fields['protectKernelDefaults'] === true)) notes.set(['spec', 'os', 'sysctls'], KERNEL_DEFAULTS);
+  if ([...running.values()].every((fields) => fields['protectKernelDefaults'] === true))
+    for (const [name, value] of Object.entries(KERNEL_DEFAULTS)) notes.set(['spec', 'os', 'sysctls', name], value);
 }
 
 function checkKubelet(node: FoundNode, notes: Notes): void {
@@ -88,6 +91,21 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
   if (written['failSwapOn'] !== false) notes.converts('the kubelet also starts if swap is on', name);
   checkFlags(node, notes);
   checkUnit(node, reject, notes);
+  checkReplacedUnits(node, reject);
+}
+
+/** kubewright writes its own over them. */
+export const REPLACED_UNIT_FILES: readonly string[] = [KUBELET_UNIT_PATH, KUBELET_DROP_IN];
+/** The keys in the usual units of Kubespray and kubeadm. The flags of the process show what `Environment` and `ExecStart` mean. */
+const USUAL_IN_UNIT = /^(Description|Documentation|After|Wants|WantedBy|Environment(File)?|ExecStart|Restart(Sec)?|StartLimit\w+|\w+Accounting)$/;
+
+/** Kubespray's `kubelet_systemd_hardening`, for example, puts a packet filter there. */
+function checkReplacedUnits({ survey }: FoundNode, reject: (seen: string, fix: string) => void): void {
+  for (const path of REPLACED_UNIT_FILES) {
+    const keys = (survey.texts.get(path) ?? '').replaceAll('\\\n', ' ').matchAll(/^[ \t]*(\w+)[ \t]*=/gm);
+    const lost = new Set([...keys].flatMap(([, key = '']) => (USUAL_IN_UNIT.test(key) ? [] : [key])));
+    if (lost.size > 0) reject(`${path} has ${[...lost].join(', ')}`, `move these lines into a new file in ${KUBELET_UNIT_PATH}.d, which stays`);
+  }
 }
 
 function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: string) => void, notes: Notes): void {
