@@ -5,6 +5,7 @@ import { testAdoption } from '../lab-support/adoption/adoption-tests.ts';
 import { backUpAndRestore } from '../lab-support/adoption/back-up-and-restore.ts';
 import { DOCUMENTED_VERSION, buildAsDocumented } from '../lab-support/adoption/documented-cluster.ts';
 import { DOCUMENTED_LAB } from '../lab-support/adoption/foreign-cluster.ts';
+import { olderArtifacts } from '../lab-support/adoption/older-artifacts.ts';
 import { mustKubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { kubectl } from '../lab-support/operator-kubectl.ts';
@@ -23,7 +24,7 @@ it('has kept the packaged containerd and etcd 3.5', async () => {
 });
 
 it('upgrades to 1.34 by way of etcd 3.5.33, which replaces containerd', async () => {
-  await mustKubewright(['artifacts', 'ensure', '--source', 'go', '--kubernetes', TO]);
+  await olderArtifacts(TO, lab.directory);
   writeFileSync(lab.file, readFileSync(lab.file, 'utf8').replace(`version: ${DOCUMENTED_VERSION}`, `version: ${TO}`));
   const { steps } = JSON.parse((await mustKubewright(['plan', ...OF_FILE, '-o', 'json'])).stdout) as { readonly steps: readonly { readonly title: string }[] };
   expect(steps.map(({ title }) => title)).toContain('run etcd 3.5.33 before 3.6.5');

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { askKubeadm } from '../../src/app/releases/kubeadm-tags.ts';
@@ -21,13 +21,12 @@ import { commandIn } from '../../src/planners/settings/static-pod-manifest.ts';
 import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { compareStrings } from '../../src/util/canonical-json.ts';
+import { condaKubernetes } from '../lab-support/conda-kubernetes.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 
 // The programs come from conda-forge, so that nothing is compiled. This needs micromamba, and no lab.
 
 const scratch = scratchDirectory();
-/** Set it to keep the programs between runs. */
-const PROGRAMS = process.env['KUBEWRIGHT_OLDER_PROGRAMS'] ?? scratch;
 const anyFields = mergedSettings(minors.map(({ settings }) => settings)).fields;
 const KINDS = { KubeletConfiguration: 'kubelet.config.k8s.io/v1beta1', KubeProxyConfiguration: 'kubeproxy.config.k8s.io/v1alpha1' } as const;
 
@@ -46,8 +45,9 @@ function documentWith(fields: FieldTypes, under = ''): object {
 describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernetes)))(
   'the real programs of Kubernetes $kubernetes',
   ({ kubernetes, settings, tags, images, versions }) => {
-    const [prefix, folder] = [join(PROGRAMS, kubernetes), join(scratch, `of-${kubernetes}`)];
-    const pathOf = (name: string): string => join(prefix, 'bin', name);
+    const folder = join(scratch, `of-${kubernetes}`);
+    let programs = '';
+    const pathOf = (name: string): string => join(programs, name);
     const cluster = clusterOf({ ...plainEntry, version: kubernetes });
     const context = contextOf(cluster, cluster.nodes[0]!);
     const traits = bareHost('cp-1');
@@ -65,8 +65,7 @@ describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernet
 
     beforeAll(async () => {
       mkdirSync(folder);
-      if (!existsSync(pathOf('kubeadm')))
-        await runProgram('micromamba', ['create', '-q', '-y', '-r', join(scratch, 'mamba'), '-p', prefix, '-c', 'conda-forge', `kubernetes-server=${kubernetes}`]);
+      programs = await condaKubernetes(kubernetes, scratch);
     });
 
     it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const)('%s has the recorded flags, and the table classifies them', async (name) => {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { runProgram } from '../../../src/process/run-program.ts';
 import { POD_CIDR } from '../kubeadm/flannel.ts';
 import { authorityPin, kubeadmJoin, newSecrets } from '../kubeadm/init-and-join.ts';
-import { cachedArtifacts, installMachines, rootOf } from '../kubeadm/install-machine.ts';
+import { installMachines, rootOf } from '../kubeadm/install-machine.ts';
 import { PATCHES, machineFiles } from '../kubeadm/machine-files.ts';
 import type { MachineFile } from '../kubeadm/machine-files.ts';
-import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
+import { olderArtifacts } from './older-artifacts.ts';
 
 /** The release of the catalogue. Its kubeadm names an etcd before 3.5.26. */
 export const DOCUMENTED_VERSION = '1.33.4';
@@ -31,11 +31,10 @@ const filesOf: typeof machineFiles = (...given) =>
   machineFiles(...given).flatMap(({ path, text }): readonly MachineFile[] => (path.includes('containerd') ? [] : [{ path, text: text.replace(/^crashLoopBackOff.*\n/m, '') }]));
 
 /** Builds a cluster as kubeadm's page "Creating a cluster with kubeadm" does: the files of the packages, Debian's containerd, one control plane, no endpoint and no etcdctl. */
-export async function buildAsDocumented(machines: readonly Machine[]): Promise<void> {
+export async function buildAsDocumented(machines: readonly Machine[], directory: string): Promise<void> {
   const [first, ...workers] = machines as [Machine, ...Machine[]];
-  await mustKubewright(['artifacts', 'ensure', '--source', 'go', '--kubernetes', DOCUMENTED_VERSION]);
   for (const machine of machines) await installPackages(machine);
-  await installMachines(machines, await cachedArtifacts(DOCUMENTED_VERSION), {
+  await installMachines(machines, await olderArtifacts(DOCUMENTED_VERSION, directory), {
     programFolder: 'usr/bin',
     ofControlPlanes: [],
     files: filesOf,

@@ -11,7 +11,7 @@ import { clearLab, raiseLab } from '../test-lab.ts';
 import type { Machine, TestLab } from '../test-lab.ts';
 import { layoutOf, settleForeign, workloadContainers } from './foreign-cluster.ts';
 
-export type Build = (machines: readonly Machine[]) => Promise<void>;
+export type Build = (machines: readonly Machine[], directory: string) => Promise<void>;
 
 /** What the tests of one lab share. */
 export interface AdoptedLab {
@@ -48,7 +48,7 @@ export function foreignLab(lab: TestLab, build: Build, { spareMachines }: { read
     await clearLab(lab);
     const machines = await raiseLab(lab);
     const nodes = machines.slice(0, machines.length - spareMachines);
-    await build(nodes);
+    await build(nodes, directory);
     const operator = await settleForeign(nodes, directory);
     // A node that joins later has only the images of this release.
     const version = await kubectl(operator, 'get', 'nodes', '-o', 'jsonpath={.items[0].status.nodeInfo.kubeletVersion}');

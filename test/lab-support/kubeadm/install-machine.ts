@@ -39,8 +39,8 @@ export function testedRelease(): Release {
 /** Paths of artifacts in the cache, by name. */
 export type CachedArtifacts = ReadonlyMap<string, string>;
 
-export async function cachedArtifacts(version?: string): Promise<CachedArtifacts> {
-  const { stdout } = await mustKubewright(['artifacts', 'list', ...(version === undefined ? [] : ['--kubernetes', version, '--source', 'go']), '-o', 'json']);
+export async function cachedArtifacts(): Promise<CachedArtifacts> {
+  const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json']);
   const { artifacts } = JSON.parse(stdout) as { readonly artifacts: readonly { readonly name: string; readonly path?: string }[] };
   return new Map(artifacts.flatMap(({ name, path }) => (path === undefined ? [] : [[name, path] as const])));
 }
