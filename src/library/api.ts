@@ -37,7 +37,7 @@ export interface Options {
   /** Stops the call. `apply` starts no new step, and waits for running ones. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the lines that the command line prints to stderr. They may contain text from nodes. */
-  readonly onProgress?: ((line: string) => void) | undefined;
+  readonly onProgress?: ((line: string) => unknown) | undefined;
   /** Only users other than root need it. */
   readonly sudoPassword?: string | undefined;
 }
@@ -71,7 +71,7 @@ export interface ApplyOptions extends PlanOptions {
   readonly reviewed?: Plan | undefined;
   /** Asked before each plan with steps runs. Default: every plan runs. */
   readonly confirm?: ((plan: Plan) => boolean | Promise<boolean>) | undefined;
-  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  readonly onEvent?: ((event: RunEvent) => unknown) | undefined;
   /** Whether the checks of `verify` follow a run that changed something. Default: true. */
   readonly verify?: boolean | undefined;
 }

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { toAppError } from '../app/flow/to-app-error.ts';
-import { AppError } from '../errors/app-error.ts';
 import type { Options } from './api.ts';
+import { checkOptions } from './check-arguments.ts';
 
 /** One call of the library. */
 export interface Call {
@@ -13,13 +13,13 @@ export interface Call {
   /** Stops the call as its signal would, and lets it throw this error of the program. */
   readonly fail: (error: unknown) => void;
   /** Wraps a callback of the program, and passes its error to `fail`. */
-  readonly guard: <T>(callback: ((value: T) => void) | undefined) => (value: T) => void;
+  readonly guard: <T>(callback: ((value: T) => unknown) | undefined) => (value: T) => void;
 }
 
 /** Runs one call. Throws only `AppError`, and errors of the program's own callbacks. */
-export async function call<T>({ signal: given, onProgress, sudoPassword }: Options, work: (call: Call) => Promise<T>): Promise<T> {
-  // Every machine would count it as a failed login.
-  if (sudoPassword === '' || sudoPassword?.includes('\n') === true) throw new AppError('usage', 'sudoPassword must be exactly one line', { hint: 'correct it, or leave it out' });
+export async function call<T>(options: Options, work: (call: Call) => Promise<T>): Promise<T> {
+  checkOptions(options);
+  const { signal: given, onProgress, sudoPassword } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any(given === undefined ? [stop.signal] : [stop.signal, given]);
   const { signal: hardSignal } = new AbortController();
@@ -30,9 +30,12 @@ export async function call<T>({ signal: given, onProgress, sudoPassword }: Optio
     thrown.push(error);
     stop.abort();
   };
+  const pending: Promise<unknown>[] = [];
   const guard: Call['guard'] = (callback) => (value) => {
     try {
-      if (thrown.length === 0) callback?.(value);
+      const returned = thrown.length === 0 ? callback?.(value) : undefined;
+      // Node would end the process in the middle of a run if nobody handled the error of an async callback.
+      if (returned instanceof Promise) pending.push(returned.catch(fail));
     } catch (error) {
       fail(error);
     }
@@ -42,7 +45,20 @@ export async function call<T>({ signal: given, onProgress, sudoPassword }: Optio
     return work({ signal, hardSignal, onProgress: guard(onProgress), sudoPassword, fail, guard });
   };
   const [ended] = await Promise.allSettled([start()]);
+  await unlessStopped(Promise.all(pending), signal);
   if (thrown.length > 0) throw thrown[0];
   if (ended.status === 'rejected') throw toAppError(ended.reason, signal);
   return ended.value;
+}
+
+/** Waits for a promise of the program, which may never end. Undefined after a request to stop. */
+export function unlessStopped<T>(promise: T | Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const stop = (): void => resolve(undefined);
+    if (signal.aborted) stop();
+    signal.addEventListener('abort', stop);
+    void Promise.resolve(promise)
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', stop));
+  });
 }

@@ -6,6 +6,7 @@ import type { Verbs } from '../app/verbs.ts';
 import type { Cluster, ClusterDefinition, DefineOptions } from './api.ts';
 import type { Call } from './call.ts';
 import { call } from './call.ts';
+import { checkedCluster } from './check-arguments.ts';
 
 /** As for standard input: relative paths start at the working directory, and there is no lock. */
 const NO_PATH = '-';
@@ -28,7 +29,8 @@ export interface OpenCluster extends OpenFleet {
 }
 
 /** Checks the files and secrets that the cluster refers to, and prepares SSH access to its machines. */
-export async function openCluster(verbs: Verbs, { path, text }: Cluster, { signal, hardSignal, sudoPassword }: Call, use: 'look' | 'plan' | 'run'): Promise<OpenCluster> {
+export async function openCluster(verbs: Verbs, given: Cluster, { signal, hardSignal, sudoPassword }: Call, use: 'look' | 'plan' | 'run'): Promise<OpenCluster> {
+  const { path, text } = checkedCluster(given);
   const loaded = await (await verbs.clusterFile()).readClusterFile(path, signal, { text, isDialled: true, secrets: use !== 'look' });
   return { ...(await verbs.openFleet()).openFleet(loaded.cluster, { signal: hardSignal, onlyLooks: use !== 'run', sudoPassword }), loaded };
 }

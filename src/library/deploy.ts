@@ -14,7 +14,7 @@ import { AppError } from '../errors/app-error.ts';
 import { exitCodes } from '../errors/codes.ts';
 import type { ApplyOptions, ApplyResult, Cluster, Plan, PlanOptions, PlanResult } from './api.ts';
 import type { Call } from './call.ts';
-import { call } from './call.ts';
+import { call, unlessStopped } from './call.ts';
 import type { OpenCluster } from './clusters.ts';
 import { openCluster } from './clusters.ts';
 
@@ -42,17 +42,16 @@ function requestOf({ fleet, reach }: OpenCluster, { signal, onProgress }: Call, 
   return { fleet, reach, signal, onProgress, dead, until, source: source && parsed('source', source, parseSource) };
 }
 
-function requesterOf({ onProgress, guard, fail }: Call, { confirm = () => true, onEvent }: ApplyOptions): Requester<PlannedCluster> {
+function requesterOf({ onProgress, guard, fail, signal }: Call, { confirm = () => true, onEvent }: ApplyOptions): Requester<PlannedCluster> {
   const emit = guard(onEvent);
   return {
     show: () => undefined,
     agrees: async ({ json }) => {
-      try {
-        return await confirm(json);
-      } catch (error) {
-        fail(error);
-        return false;
-      }
+      const answer: unknown = await unlessStopped(Promise.resolve(json).then(confirm), signal).catch(fail);
+      signal.throwIfAborted();
+      // The text "no" must not count as consent.
+      if (typeof (answer ?? false) !== 'boolean') throw new AppError('usage', 'confirm did not return a boolean', { hint: 'return true to run the plan, or false' });
+      return answer === true;
     },
     watch: () => ({ onEvent: (event) => emit(eventJson(event)), onLine: onProgress, [Symbol.dispose]: () => undefined }),
     onProgress,

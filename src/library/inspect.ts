@@ -7,6 +7,7 @@ import { AppError } from '../errors/app-error.ts';
 import type { AuditHosts, Cluster, Options, Report, Status } from './api.ts';
 import type { Call } from './call.ts';
 import { call } from './call.ts';
+import { checkedCluster } from './check-arguments.ts';
 import { openCluster } from './clusters.ts';
 
 export function status(verbs: Verbs, cluster: Cluster, options: Options = {}): Promise<Status> {
@@ -25,10 +26,12 @@ export function verify(verbs: Verbs, cluster: Cluster, options: Options = {}): P
 
 export function audit(verbs: Verbs, target: Cluster | AuditHosts, options: Options = {}): Promise<Report> {
   return call(options, async (running) => {
-    await using open = await ('hosts' in target ? openHosts(verbs, target, running) : openMachinesOf(verbs, target, running));
+    await using open = await (hasHosts(target) ? openHosts(verbs, target, running) : openMachinesOf(verbs, target, running));
     return await (await verbs.audit()).auditCluster({ reach: open.reach, signal: running.signal, onProgress: running.onProgress });
   });
 }
+
+const hasHosts = (target: unknown): target is AuditHosts => typeof target === 'object' && target !== null && 'hosts' in target;
 
 async function openHosts(verbs: Verbs, { hosts, identityFile, knownHostsFile }: AuditHosts, { hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
   if (hosts.length === 0) throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
@@ -38,7 +41,8 @@ async function openHosts(verbs: Verbs, { hosts, identityFile, knownHostsFile }: 
   return (await verbs.audit()).openAuditHosts(named, { ...access, sudoPassword }, hardSignal);
 }
 
-async function openMachinesOf(verbs: Verbs, { path, text }: Cluster, { signal, hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
+async function openMachinesOf(verbs: Verbs, given: Cluster, { signal, hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
+  const { path, text } = checkedCluster(given);
   const { cluster } = await (await verbs.clusterFile()).readClusterFile(path, signal, { text, isDialled: true });
   return (await verbs.audit()).openAuditCluster(cluster, { sudoPassword }, hardSignal);
 }

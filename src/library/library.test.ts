@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { stat } from 'node:fs/promises';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { simulatedVerbs } from '../../test/docs/simulated-verbs.ts';
 import { readClusterFile } from '../app/files/cluster-file.ts';
@@ -102,6 +103,37 @@ describe('apply', () => {
     await expect(apply(on(world), cluster, { onEvent: ({ type }) => (type === 'step.started' ? fail() : undefined) })).rejects.toBe(own);
     expect(world.cluster).toBeUndefined();
     expect(await apply(on(world), cluster)).toMatchObject({ ok: true });
+  });
+
+  it.each(['step.started', 'run.finished'])('throws the error of an async callback for %s', async (at) => {
+    const own = new Error('the chat is down');
+    const onEvent = async ({ type }: RunEvent): Promise<void> => {
+      if (type !== at) return;
+      await stat(tmpdir());
+      throw own;
+    };
+    await expect(apply(on(bare()), cluster, { onEvent })).rejects.toBe(own);
+  });
+
+  it('stops at its signal while confirm has not answered', { timeout: 30_000 }, async () => {
+    const [world, stop] = [bare(), new AbortController()];
+    const confirm = (): Promise<boolean> => new Promise(() => stop.abort());
+    await expect(apply(on(world), cluster, { signal: stop.signal, confirm })).rejects.toMatchObject({ code: 'interrupted' });
+    expect(world.cluster).toBeUndefined();
+  });
+
+  it.each([{ dryRun: true }, { reviewed: null }, { allow: 'remove=w-1' }, { confirm: false }, { confirm: () => 'no' }])(
+    'changes nothing with %o from a program without types',
+    async (options) => {
+      const world = bare();
+      await expect(apply(on(world), cluster, options as never)).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining(Object.keys(options).join()) as string });
+      expect(world.cluster).toBeUndefined();
+    },
+  );
+
+  it.each(['other.yaml', Promise.resolve(cluster), definitionOf(controlPlane)])('does not take cluster.yaml of the working directory for wrong argument %#', async (wrong) => {
+    for (const run of [apply, audit])
+      await expect(run(on(bare()), wrong as never)).rejects.toMatchObject({ code: 'usage', hint: expect.stringContaining('readCluster') as string });
   });
 
   it.each([{ allow: ['Swap On'] }, { source: 'bundle:' }, { sudoPassword: '' }, { reviewed: {} as never }] as const)('rejects the option %j', async (options) => {
