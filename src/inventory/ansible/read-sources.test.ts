@@ -49,6 +49,22 @@ describe('an inventory', () => {
     expect(a?.variables).toEqual({ 'x-base': { p: true, q: 'n' }, m: { p: true, q: 'n', r: 8, s: 90 }, v: 'no' });
   });
 
+  it.each([
+    ['x: [\n"a",\nb\n]', ['a', 'b']],
+    ['x:\n  y: {\n  a: [1,\n2], # ]\n}\n  z: "a\nb"', { y: { a: [1, 2] }, z: 'a b' }],
+    ["x:\r\n- 'a''\r\nb'\r\n- \"c\\\"\r\nd\"", ["a' b", 'c" d']],
+    ['x:\n- "a"# one\n- [b]#two\n- c#d\n- |\n  "e"#[', ['a', ['b'], 'c#d', '"e"#[\n']],
+    ['x: ["a\n# b"]', ['a # b']],
+    ['x: "a\\"\n# b"', 'a" # b'],
+  ])('has %j, which only PyYAML allows', (text, x) => expect(read('a', 'hosts', { all: `${text}\nlast: 1` })['a']?.variables).toEqual({ x, last: 1 }));
+
+  it.each([
+    ['hosts', '%YAML 1.1\n---\ng:\n  hosts: a'],
+    ['hosts', 'g :\n  hosts: a'],
+    ['hosts.yml', '  [g]\n  a'],
+    ['hosts.yml', '#!/usr/bin/env ansible-playbook\ng:\n  hosts: a'],
+  ])('is recognised in %s with %j', (path, text) => expect(Object.keys(read(text, path))).toEqual(['a']));
+
   it("has Ansible's precedence", () => {
     const text = [
       '[a]\nh host=line file=line\n[b]\nh\n[c]\nh\n[z:children]\na\nb\nc',
@@ -75,6 +91,8 @@ describe('an inventory', () => {
     ['all:\n  hosts:\n    a: hunter2', 'hosts:3: expected a map'],
     [`all: ${'['.repeat(100_000)}`, 'hosts:1: maps or lists nest'],
     [`g0: &g0 {}\n${aliases}`, 'stand for more than 2 MiB'],
+    ['all:\n  hosts: [\na]\n  vars: @hunter2', 'hosts:4: this is not valid YAML'],
+    ['all:\n  vars:\n    password: "hunter2\n  hosts: a', 'this is not valid YAML'],
     ['plugin: aws_ec2', 'hosts:1: the file configures a plugin'],
     ['#!/bin/sh\necho', 'hosts:1: the file is a script'],
     ['$ANSIBLE_VAULT;1.1;AES256\n6162', 'hosts:1: the file is encrypted'],

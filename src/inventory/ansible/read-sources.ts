@@ -7,7 +7,8 @@ import type { TextFile } from './variable.ts';
 
 const INI_SECTION = /^\[[^\]\s]+\]/m;
 /** The start of the first line that is no comment. */
-const YAML_START = /^(---|\{|\S+:(\s|$))/;
+const YAML_START = /^(---|%YAML|\{|\S+ *:(\s|$))/;
+const YAML_NAME = /\.(ya?ml|json)$/;
 
 /** Reads the files with hosts and groups, in this order. Throws `inventory-invalid`, also where Ansible would only warn and lose hosts. */
 export function readSources(path: string, sources: readonly TextFile[]): Inventory {
@@ -22,7 +23,7 @@ function readSource(inventory: Inventory, source: TextFile): void {
   if (isVault(text)) throw inventoryError(start, 'the file is encrypted with Ansible Vault', ASK_ANSIBLE);
   if (text.includes('\0')) throw inventoryError(start, 'the file is not text');
   if (path.endsWith('.toml')) throw inventoryError(start, 'kubewright reads INI, YAML and JSON, but not TOML', ASK_ANSIBLE);
-  if (text.startsWith('#!')) throw inventoryError(start, 'the file is a script, and kubewright runs none', ASK_ANSIBLE);
+  if (text.startsWith('#!') && !YAML_NAME.test(path)) throw inventoryError(start, 'the file is a script, and kubewright runs none', ASK_ANSIBLE);
   if (!isYaml(source)) return readIni(inventory, source);
   const top = readYaml(source);
   const plugin = top.get('plugin');
@@ -32,7 +33,7 @@ function readSource(inventory: Inventory, source: TextFile): void {
 
 /** Ansible tries one parser after another, so the content counts more than the name. */
 function isYaml({ path, text }: TextFile): boolean {
-  if (INI_SECTION.test(text)) return false;
   const first = text.split('\n').find((line) => /^\s*[^\s#;]/.test(line)) ?? '';
-  return /\.(ya?ml|json)$/.test(path) || YAML_START.test(first.trim());
+  if (INI_SECTION.test(text) || INI_SECTION.test(first.trim())) return false;
+  return YAML_NAME.test(path) || YAML_START.test(first.trim());
 }

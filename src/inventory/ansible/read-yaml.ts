@@ -5,6 +5,7 @@ import type { YamlDocument } from '../../spec/yaml-document.ts';
 import { parseYaml, positionOf, withLineFeeds } from '../../spec/yaml-document.ts';
 import { DEEPEST } from '../../spec/yaml-tokens.ts';
 import { inventoryError } from './inventory-error.ts';
+import { standardYaml } from './standard-yaml.ts';
 import type { Dictionary, Place, TextFile, Unknown, Value } from './variable.ts';
 import { isDictionary } from './variable.ts';
 
@@ -28,7 +29,7 @@ export function isVault(text: string): boolean {
 
 /** The dictionary in a YAML or JSON file. Of two equal keys, the later one counts, as in Ansible. */
 export function readYaml({ path, text }: TextFile): Dictionary {
-  const { documents, lines, tooDeepAt } = parseYaml(withLineFeeds(text));
+  const { documents, lines, tooDeepAt } = parseYaml(standardYaml(withLineFeeds(text)));
   const placeOf: PlaceOf = (offset) => ({ file: path, line: positionOf(lines, offset ?? 0).line });
   if (tooDeepAt !== undefined) throw inventoryError(placeOf(tooDeepAt), `maps or lists nest more than ${DEEPEST} levels`);
   const [document, second] = documents;
