@@ -280,6 +280,39 @@ describe('import', () => {
     for (const name of ['ansible_password', 'http_proxy', 'https_proxy', 'containerd_registry_auth', 'group_vars/all/vault.yml is encrypted']) expect(report).toContain(name);
   });
 
+  it.each([
+    'kube_scheduler_extenders: [{ urlPrefix: "https://a.example", tlsConfig: { keyData: hunter2 } }]',
+    'containerd_additional_runtimes: [{ name: a, type: io.containerd.runc.v2, options: { AuthToken: hunter2 } }]',
+    'node_labels: { a: "{{ dbSecret }}" }\ndbSecret: hunter2',
+  ])('leaves out the secret in %j', async (variables) => {
+    const { text, report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': variables });
+    expect(`${text}${report}`).not.toContain('hunter2');
+    expect(report).toContain(`may be a secret\n  ${variables.split(':')[0]}`);
+  });
+
+  it('takes the limits of EventRateLimit with the plugin, or asks for them', async () => {
+    const withLimits = (limits: string) =>
+      imported({
+        'hosts.ini': HOSTS,
+        'group_vars/all.yml': `kube_apiserver_enable_admission_plugins: [NodeRestriction, EventRateLimit]\nkube_apiserver_admission_event_rate_limits: ${limits}`,
+      });
+    const { text } = await withLimits('{ one: { type: Namespace, qps: "50", burst: 100, cache_size: 2000 } }');
+    expect(text).toContain('"kind":"Configuration","limits":[{"type":"Namespace","qps":50,"burst":100,"cacheSize":2000}]');
+    expect(text).not.toContain('TODO');
+    expect((await withLimits('"{{ a | b }}"')).text).toContain('TODO: fill in admission');
+  });
+
+  it('does not guess the port of a load balancer', async () => {
+    const { spec, report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': 'loadbalancer_apiserver: { address: 192.0.2.9, port: "{{ a | int }}" }' });
+    expect(spec).not.toHaveProperty('endpoint');
+    expect(report).toContain('only Ansible can evaluate\n  loadbalancer_apiserver (port)');
+  });
+
+  it("asks for no work on the defaults of Kubespray's sample", async () => {
+    const { report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false' });
+    expect(report).toMatch(/^left out: it is switched off\n {2}metallb_enabled .*\nnote:/);
+  });
+
   it.each<[Files, string]>([
     [{}, 'hosts.ini cannot be read: no such file or directory'],
     [{ 'hosts.ini': '#'.repeat(4 * 1024 * 1024 + 1) }, 'hosts.ini cannot be read: it has more than 4194304 bytes'],

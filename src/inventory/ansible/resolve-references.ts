@@ -4,7 +4,8 @@ import { isDictionary, isList, isUnknown, textOf } from './variable.ts';
 /** `{{ name }}`, `{{ name.key }}`, `{{ name['key'] }}` and `{{ name[0] }}`. */
 const REFERENCE = /\{\{\s*([A-Za-z_]\w*(?:\.\w+|\[(?:\d+|'[^']*'|"[^"]*")\])*)\s*\}\}/;
 const STEP = /'([^']*)'|"([^"]*)"|(\w+)/g;
-const SECRET_NAME = /passw|passphrase|header$|(^|[_-])(pass|pwd|psk|token|secret|credentials?|api_?key|key)$/i;
+const SECRET_NAME = /header$|(^|[_-])(pass|pwd|psk|key)$/i;
+const SECRET_FIELD = /passw|passphrase|(token|secret|credentials?|key[_-]?data|(api|access|private|secret)[_-]?key)$/i;
 /** A few references to references can stand for gigabytes. */
 const [MOST_VALUES, LONGEST_TEXT, DEEPEST] = [10_000, 65_536, 32];
 
@@ -13,7 +14,12 @@ const TOO_LARGE: Unknown = { unknown: 'it is too large' };
 
 /** Whether a variable, key or flag with this name usually holds a secret. */
 export function isSecretName(name: string): boolean {
-  return SECRET_NAME.test(name);
+  return SECRET_NAME.test(name) || isSecretField(name);
+}
+
+/** The same inside a configuration of Kubernetes, where `key` is the name of a label. */
+export function isSecretField(name: string): boolean {
+  return SECRET_FIELD.test(name);
 }
 
 /** Replaces plain references to other variables. Every other template becomes an unknown value. */

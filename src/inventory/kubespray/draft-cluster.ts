@@ -54,9 +54,21 @@ function draftEndpoint(draft: Draft, first: Machine): void {
   draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
   const address = virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
   const name = first.take('apiserver_loadbalancer_domain_name');
-  const [host, port] = [name ?? address, textOf(balancer.get('port')?.value) ?? '6443'];
-  draft.set(['spec', 'endpoint', 'external'], host && withText(host, (text) => (port === '6443' ? text : `${text}:${port}`)));
+  draftExternal(draft, name ?? address, balancer.get('port'));
   draftCertSans(draft, [...(name === undefined || address === undefined ? [] : [address]), ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys'))]);
+}
+
+function draftExternal(draft: Draft, host: Found | undefined, givenPort: Found | undefined): void {
+  if (host === undefined) return;
+  if (isUnknown(givenPort?.value)) {
+    draft.leave(givenPort, givenPort.value.unknown);
+    return draft.leave(host, 'the port of the load balancer is unknown');
+  }
+  const port = textOf(givenPort?.value) ?? '6443';
+  draft.set(
+    ['spec', 'endpoint', 'external'],
+    withText(host, (text) => (port === '6443' ? text : `${text}:${port}`)),
+  );
 }
 
 function draftCertSans(draft: Draft, names: readonly Found[]): void {

@@ -16,7 +16,8 @@ const RESOURCES = [
 
 /** Writes `spec.dns`. The address of the DNS cache stays out, because a new cluster has no such cache. */
 export function draftDns(draft: Draft, first: Machine): void {
-  if (first.peek('dns_domain') !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], first.take('dns_domain'), 'needed');
+  const clusterDomain = first.take('dns_domain');
+  if (clusterDomain?.value !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], clusterDomain, 'needed');
   draft.set([...DNS, 'address'], first.take('skydns_server'));
   if (['manual', 'none'].includes(textOf(first.peek('dns_mode')) ?? '')) return draftUsersDns(draft, first);
   draft.set([...DNS, 'replicas'], first.take('coredns_replicas', 'dns_min_replicas'));

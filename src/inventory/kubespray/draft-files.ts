@@ -20,7 +20,7 @@ export function draftFiles(draft: Draft, first: Machine): void {
     const authorizers = first.take('kube_apiserver_authorization_config_authorizers');
     draftFile(draft, 'authorization', [authorizers], () => ({ apiVersion: API_SERVER_CONFIG, kind: 'AuthorizationConfiguration', authorizers: valueOf(authorizers) }));
   }
-  if (isTrue(first.peek('kube_pod_security_use_default'))) draftPodSecurity(draft, first);
+  draftAdmission(draft, first);
   const scheduler = ['profiles', 'extenders', 'config_extra_opts']
     .map((name) => first.take(`kube_scheduler_${name}`))
     .map((found) => (found && isEmpty(found.value) ? undefined : found));
@@ -61,8 +61,39 @@ function draftAudit(draft: Draft, first: Machine): void {
   draft.set([...FILES, 'auditPolicy', 'content'], { ...found, value: JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules }) });
 }
 
+interface AdmissionPlugin {
+  readonly name: string;
+  readonly configuration: object;
+  readonly used: readonly (Found | undefined)[];
+}
+
+function draftAdmission(draft: Draft, first: Machine): void {
+  const enabled = first.peek('kube_apiserver_enable_admission_plugins');
+  const limits = isList(enabled) && enabled.includes('EventRateLimit') ? [eventRateLimitOf(first)] : [];
+  const plugins = [...limits, ...(isTrue(first.peek('kube_pod_security_use_default')) ? [podSecurityOf(first)] : [])];
+  const before = draft.settings.length;
+  const document = { apiVersion: API_SERVER_CONFIG, kind: 'AdmissionConfiguration', plugins: plugins.map(({ name, configuration }) => ({ name, configuration })) };
+  draftFile(
+    draft,
+    'admission',
+    plugins.flatMap(({ used }) => used),
+    () => document,
+  );
+  if (limits.length > 0 && draft.settings.length === before) draft.ask([...FILES, 'admission'], 'The plugin EventRateLimit needs an AdmissionConfiguration with its limits');
+}
+
+function eventRateLimitOf(first: Machine): AdmissionPlugin {
+  const found = first.take('kube_apiserver_admission_event_rate_limits') ?? { value: { unknown: 'the same file needs the limits of EventRateLimit, which are missing' } };
+  const entries = isDictionary(found.value) ? [...found.value.values()].map(({ value }) => value).filter(isDictionary) : [];
+  const limits = entries.map((limit) => {
+    const [qps, burst, cacheSize] = ['qps', 'burst', 'cache_size'].map((key) => (limit.has(key) ? Number(textOf(limit.get(key)?.value)) : undefined));
+    return { type: textOf(limit.get('type')?.value), qps, burst, cacheSize };
+  });
+  return { name: 'EventRateLimit', configuration: { apiVersion: 'eventratelimit.admission.k8s.io/v1alpha1', kind: 'Configuration', limits }, used: [found] };
+}
+
 /** The defaults are those of Kubespray. */
-function draftPodSecurity(draft: Draft, first: Machine): void {
+function podSecurityOf(first: Machine): AdmissionPlugin {
   const used: (Found | undefined)[] = [first.take('kube_pod_security_use_default')];
   const setting = (name: string, otherwise: unknown): unknown => {
     used.push(first.take(`kube_pod_security_${name}`));
@@ -78,5 +109,5 @@ function draftPodSecurity(draft: Draft, first: Machine): void {
     namespaces: setting('exemptions_namespaces', ['kube-system']),
   };
   const configuration = { apiVersion: 'pod-security.admission.config.k8s.io/v1', kind: 'PodSecurityConfiguration', defaults: Object.fromEntries(levels), exemptions };
-  draftFile(draft, 'admission', used, () => ({ apiVersion: API_SERVER_CONFIG, kind: 'AdmissionConfiguration', plugins: [{ name: 'PodSecurity', configuration }] }));
+  return { name: 'PodSecurity', configuration, used };
 }

@@ -2,7 +2,7 @@ import type { DocumentPath } from '../../spec/document-path.ts';
 import { formatPath } from '../../spec/document-path.ts';
 import { secretIn } from '../../spec/shown-value.ts';
 import { HIDDEN_CHARACTER } from '../../util/hidden-characters.ts';
-import { isSecretName } from '../ansible/resolve-references.ts';
+import { isSecretField, isSecretName } from '../ansible/resolve-references.ts';
 import type { Value, Variable } from '../ansible/variable.ts';
 import { isDictionary, isList, isUnknown, textOf } from '../ansible/variable.ts';
 import type { Found } from './machine.ts';
@@ -103,6 +103,7 @@ export function plainOf(value: Value): unknown {
 export function whyUnwritable(value: Value): string | undefined {
   if (isUnknown(value)) return value.unknown;
   if (isList(value)) return value.map(whyUnwritable).find((why) => why !== undefined);
+  if (isDictionary(value) && [...value].some(([key, entry]) => isSecretField(key) && typeof entry.value === 'string')) return 'a part of it may be a secret';
   if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));
   if (typeof value !== 'string') return undefined;
   const secret = secretIn(value);

@@ -63,6 +63,7 @@ function whyUnused(variable: Variable, effective: ReadonlySet<Variable>, usedNam
   if (isSecretName(name)) return 'it may be a secret';
   if (!effective.has(variable)) return 'another definition overrides it, or it applies to no node';
   if (usedNames.has(name)) return 'the file has the value of another host';
+  if (value === false && name.endsWith('_enabled')) return 'it is switched off';
   return REASONS.find(([names]) => names.test(name))?.[1] ?? 'kubewright has no setting that it takes from this variable';
 }
 
