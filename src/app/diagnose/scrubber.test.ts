@@ -14,22 +14,36 @@ describe('in logs', () => {
     `proxy http://ops:${SECRET}@proxy:3128`,
     `{"password":"${SECRET}"}`,
     `auth = "${SECRET}"`,
+    `password = "a b ${SECRET}"`,
+    `password: 'a&${SECRET}'`,
+    `msg="{\\"password\\":\\"a;${SECRET}\\"}"`,
+    `DB_PASSWORD=a,${SECRET}`,
+    `login --password ${SECRET}`,
+    `secret_key=${SECRET}`,
+    `passphrase=${SECRET}`,
+    `http://ops:p@${SECRET}@proxy:3128`,
+    `redis://:${SECRET}@cache`,
+    `https://${SECRET}@git.example`,
     `kubeadm join --certificate-key=${SECRET}`,
     `GET /o?X-Amz-Signature=${SECRET}&x=1`,
     `client-key-data: LS0tLS1CRUdJTi${SECRET}`,
     `-----BEGIN RSA PRIVATE KEY-----\nabc\n${SECRET}\n-----END RSA PRIVATE KEY-----`,
     `${'a'.repeat(2000)}${SECRET}`,
-  ])('removes the secret in %.60j, and keeps the lines around it', (line) => {
+  ])('removes the secret in line %#, and keeps the lines around it', (line) => {
     const text = scrubber.text(`before\n${line}\nafter`);
     expect(text).not.toContain(SECRET);
     expect(text).toMatch(/^before\n.*\[redacted\].*\nafter$/);
+  });
+
+  it.each(['pull docker://registry.example/a@sha256:12', '--token-auth-file /etc/tokens', '--enable-bootstrap-token-auth=true', 'secret "a" not found'])('keeps %j', (line) => {
+    expect(scrubber.text(line)).toBe(line);
   });
 
   it('removes a known secret without any form, also in base64', () => {
     expect(scrubber.text(`login failed with ${KNOWN}, auth ${base64(`nodes:${KNOWN}`)}`)).toMatch(/^login failed with \[redacted\], auth bm9kZXM6\[redacted\].{0,3}$/);
   });
 
-  it.each(['//:', 'eyJ-', 'token ', '-----BEGIN PRIVATE KEY----- '])('is quick with half a megabyte of %j', (piece) => {
+  it.each(['//:', 'eyJ-', 'token ', 'token=" ', '-----BEGIN PRIVATE KEY----- '])('is quick with half a megabyte of %j', (piece) => {
     const before = process.cpuUsage().user;
     scrubber.text(piece.repeat(512_000 / piece.length));
     expect(process.cpuUsage().user - before).toBeLessThan(2_000_000);

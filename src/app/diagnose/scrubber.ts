@@ -11,6 +11,14 @@ const FREE_FORM: ReadonlySet<string> = new Set(['values', 'inline', 'content', '
 const SWITCH = /^(true|false|null|)$/;
 /** A longer word is encoded data, which nobody can check. It would also make the patterns slow. */
 const LONGEST_WORD = 2000;
+const PASSWORD = 'passw(?:or)?d|passphrase|secret[-_]?key';
+/** A report goes to strangers, so it loses more than an error message does: short values, and those with spaces or punctuation. The first group is kept. */
+const WHOLE_VALUES: readonly RegExp[] = [
+  new RegExp(String.raw`((?:${PASSWORD}|secret|token)\\?["']? *[=:] *(\\?["']))(?:(?!\2)(?:\\.|[^\\\n])){1,${LONGEST_WORD}}`, 'gi'),
+  new RegExp(String.raw`((?:${PASSWORD})=)(?!\\?["'])\S+`, 'gi'),
+  new RegExp(String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token) +)(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`, 'gi'),
+  /(:\/\/)[^\s/"]+(?=@)/g,
+];
 
 /** Removes secrets from everything that enters a bug report: the ones that it was given, and all that look like one. */
 export class Scrubber {
@@ -21,7 +29,8 @@ export class Scrubber {
   }
 
   text(text: string): string {
-    return withoutSecrets(this.#known.redact(text).replaceAll(/\S+/g, (word) => (word.length > LONGEST_WORD ? REDACTED : word)));
+    const short = this.#known.redact(text).replaceAll(/\S+/g, (word) => (word.length > LONGEST_WORD ? REDACTED : word));
+    return WHOLE_VALUES.reduce((rest, value) => rest.replace(value, `$1${REDACTED}`), withoutSecrets(short));
   }
 
   /** Each text is scrubbed before it is quoted, so the result is valid JSON. */
