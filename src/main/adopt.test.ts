@@ -83,3 +83,16 @@ it('checks a cluster with etcd on other machines, moves it only with consent, an
   expect(said).toMatch(/when your workloads are well\n[^]*stop etcd on the machine of etcd1[^]*exit 0$/);
   expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/exit 0$/);
 });
+
+it('says how to get a file, and asks after the findings and a summary', async () => {
+  const [world, file] = [foreign('kubespray'), join(folder, 'guided.yaml')];
+  expect(ended(await adopt(world, '-f', file))).toMatch(/kubewright import[^]*--host[^]*exit 3$/);
+  writeFileSync(file, draft.text);
+  const { stdout } = await adopt(world, '-f', file);
+  expect(stdout).toMatch(/adopt-converts[^]*\n {2}restarts [^]*--dry-run/);
+  expect(stdout.split('\n').length).toBeLessThan(120);
+});
+
+it('rejects standard input as the file that it must write', async () => {
+  expect(ended(await adopt(foreign('kubeadm'), '-f', '-', '--host', 'root@10.0.0.11', '--yes'))).toMatch(/standard input[^]*exit 2$/);
+});

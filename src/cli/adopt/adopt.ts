@@ -11,9 +11,12 @@ import { PREVIEW } from '../../app/flow/purpose.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderReport } from '../../render/findings.ts';
+import type { Paint } from '../../render/paint.ts';
 import { renderPlan } from '../../render/plan.ts';
+import { renderSummary } from '../../render/summary.ts';
 import type { CliContext } from '../context.ts';
 import { exitWith } from '../context.ts';
+import { summaryViewOf } from '../deploy/with-deployment.ts';
 import { consentWords } from '../flags/allow-words.ts';
 import { fileWords, sourceFlagWords } from '../flags/flags.ts';
 import type { SourceFlag } from '../flags/flags.ts';
@@ -48,7 +51,14 @@ export async function adopt(this: CliContext, flags: AdoptFlags): Promise<void> 
   if (flags.host === undefined && (flags.identityFile ?? flags.knownHosts) !== undefined)
     throw new AppError('usage', '--identity-file and --known-hosts are only for --host', { hint: 'write them into the cluster file, below spec.ssh' });
   if (mode === 'undo' || mode === 'finish') return end(this, flags, mode);
-  return mode === 'check' ? check(this, flags) : convert(this, flags);
+  return (mode === 'check' ? check(this, flags) : convert(this, flags)).catch((cause: unknown) => {
+    if (!(cause instanceof AppError) || cause.code !== 'cluster-file-missing') throw cause;
+    // The usual hint names init, which is for new clusters.
+    throw new AppError(cause.code, cause.message, {
+      hint: 'name one with -f FILE, write one with kubewright import INVENTORY, or name a control plane with --host USER@ADDRESS',
+      cause,
+    });
+  });
 }
 
 /** With `--host`, the file does not exist yet. */
@@ -80,6 +90,8 @@ async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
 
 async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
   const { verbs, terminal } = context;
+  if (flags.file === '-' && flags.dryRun !== true)
+    throw new AppError('usage', 'adopt writes into the cluster file, so that cannot be standard input', { hint: 'name a file with -f FILE' });
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const { purpose } = invocation;
@@ -106,15 +118,19 @@ async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
   );
 }
 
+const findingsOf = ({ report }: PlannedAdoption, paint: Paint): string => (report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`);
+
 function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
   const own = `${fileWords(flags.file)}${sudoWords(flags)}`;
   const again = `kubewright adopt${own}${sourceFlagWords(flags.source)}${consentWords(flags.allow ?? [])}`;
   return {
     again,
-    preview:
-      ({ report }) =>
-      (plan, paint) =>
-        `${report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`}${renderPlan(plan, { paint, nothing: GOAL })}`,
+    preview: (planned) => (plan, paint) => `${findingsOf(planned, paint)}${renderPlan(plan, { paint, nothing: GOAL })}`,
+    // The whole plan has thousands of lines. They would push the findings off the screen before the question.
+    proposal: (planned) => (plan, paint) =>
+      plan.steps.length === 0
+        ? ''
+        : `${findingsOf(planned, paint)}${renderSummary(plan, { paint, members: summaryViewOf(planned).members })}--dry-run shows each step with its diffs\n`,
     unasked: () => ({ command: 'adopt', hint: 'run the same command with --dry-run to see the plan, then with --yes' }),
     closing: ({ hasWayBack, unreachedMembers }, { verification }) => ({
       goal: GOAL,
