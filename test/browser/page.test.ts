@@ -183,6 +183,12 @@ it('shows reviewers the pods that move, and first those that need their consent'
   const { page } = watched;
   expect(await card(page, 'Workloads').getByRole('row').nth(1).innerText()).toMatch(/Loses data\s+pod shop\/cache-0\s+w-1.*--allow data-loss=w-1/s);
   expect(await card(page, 'Steps').innerText()).toContain('12 pods move');
+  // The kubelets of the shared lane restart in turns.
+  expect(
+    await card(page, 'Steps')
+      .getByRole('button', { name: /settings of the kubelet/ })
+      .innerText(),
+  ).toMatch(/^1–4\s/);
   expect(await card(page, 'Add-ons').locator('.added').innerText()).toContain('spec.replicas: 3');
   await watched.picture('report');
   expect(watched.problems).toEqual([]);

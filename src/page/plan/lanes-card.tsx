@@ -10,7 +10,7 @@ import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, sentence } from '../parts/surfaces.tsx';
 import type { Lane } from './plan-lanes.ts';
-import { labelOf, movesOf, restartsOf, stagesOf } from './plan-lanes.ts';
+import { labelOf, movesOf, restartsOf, stagesOf, stageWords } from './plan-lanes.ts';
 import { StepDrawer } from './step-drawer.tsx';
 
 interface Shared {
@@ -29,7 +29,7 @@ export function LanesCard({ report: { plan, members }, lanes }: { readonly repor
   const { shown, more } = useFirst(found, 20);
   const step = plan.steps.find(({ id }) => id === chosen);
   return (
-    <Card title="Steps" note="a step waits only for steps with lower numbers" tools={field}>
+    <Card title="Steps" note="a step waits only for steps with lower numbers. With a range, the nodes take turns" tools={field}>
       <div class="lanes" onKeyDown={followArrows}>
         {shown.map((places, index) => (
           <LaneRow key={places[0]?.label} places={places} isFirst={index === 0} shared={shared} />
@@ -65,7 +65,7 @@ function LaneRow({ places, isFirst, shared }: { readonly places: readonly Place[
         <ol>
           {shown.map((step, index) => (
             <li key={step.id}>
-              <StepButton step={step} isFirst={isFirst && index === 0} shared={shared} />
+              <StepButton step={step} stage={stageWords(places, first.steps.indexOf(step), shared.stages)} isFirst={isFirst && index === 0} shared={shared} />
             </li>
           ))}
         </ol>
@@ -75,12 +75,19 @@ function LaneRow({ places, isFirst, shared }: { readonly places: readonly Place[
   );
 }
 
-function StepButton({ step, isFirst, shared: { stages, members, choose } }: { readonly step: PlanStepJson; readonly isFirst: boolean; readonly shared: Shared }): VNode {
+interface StepButtonProps {
+  readonly step: PlanStepJson;
+  readonly stage: string;
+  readonly isFirst: boolean;
+  readonly shared: Shared;
+}
+
+function StepButton({ step, stage, isFirst, shared: { members, choose } }: StepButtonProps): VNode {
   const restarts = restartsOf(step, members);
   const files = step.actions.filter(({ file }) => file !== undefined).length;
   return (
     <button type="button" class={step.actions.length === 0 ? 'step proof' : 'step'} tabIndex={isFirst ? 0 : -1} onClick={() => choose(step.id)}>
-      <span class="stage">{stages.get(step.id)}</span>
+      <span class="stage">{stage}</span>
       <span>
         {sentence(step.title)}
         <span class="badges">

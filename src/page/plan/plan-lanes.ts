@@ -26,6 +26,12 @@ export function stagesOf({ steps }: PlanJson): ReadonlyMap<string, number> {
   return stages;
 }
 
+/** The stages of one step on all nodes of a lane. The number of the first node alone would suggest that all of them restart at once. */
+export function stageWords(places: readonly Place[], index: number, stages: ReadonlyMap<string, number>): string {
+  const numbers = places.flatMap(({ steps }) => stages.get(steps[index]?.id ?? '') ?? []);
+  return [...new Set([Math.min(...numbers), Math.max(...numbers)])].join('–');
+}
+
 /** Restarts on a machine that is no node yet disturb nobody. */
 export function restartsOf({ on, actions }: PlanStepJson, members: ReadonlySet<string>): readonly string[] {
   return 'lane' in on && !members.has(on.lane) ? [] : [...new Set(actions.flatMap(({ restarts }) => restarts ?? []))];
