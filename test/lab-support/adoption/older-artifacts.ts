@@ -9,7 +9,7 @@ import type { BuildUnit } from '../../../src/artifacts/build-unit.ts';
 import { ensureArtifacts, ensureGraph } from '../../../src/artifacts/ensure-artifacts.ts';
 import { buildImageArchive } from '../../../src/artifacts/image-archive-build.ts';
 import { archiveImages, archiveNames } from '../../../src/artifacts/image-definitions.ts';
-import { release } from '../../../src/catalogue/catalogue.ts';
+import { findRelease } from '../../../src/catalogue/catalogue.ts';
 import type { Release } from '../../../src/catalogue/release.ts';
 import { condaKubernetes } from '../conda-kubernetes.ts';
 import { testedRelease } from '../kubeadm/install-machine.ts';
@@ -26,7 +26,7 @@ const OF_TESTED_RELEASE: readonly ArtifactName[] = ['agnhost', 'coredns'];
  * Commands with a cluster file in that directory use it.
  */
 export async function olderArtifacts(version: string, directory: string): Promise<CachedArtifacts> {
-  const [older, cache, programs] = [release(version), join(directory, 'cache'), await condaKubernetes(version, directory)];
+  const [older, cache, programs] = [findRelease(version)!, join(directory, 'cache'), await condaKubernetes(version, directory)];
   const units = buildUnits(older).map((unit) => ({ ...unit, make: imageMaker(unit) ?? copier(programs) }));
   const made = await ensureGraph(buildGraph(older, cache, units), [...clusterArtifacts, ...etcdBridgeArtifacts, ...etcdPrograms], OPTIONS);
   writeFileSync(join(directory, ENVIRONMENT_FILE), JSON.stringify({ KUBEWRIGHT_CACHE: cache }));
