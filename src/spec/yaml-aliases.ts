@@ -30,12 +30,15 @@ export interface Expanded {
   readonly uses: readonly AliasUse[];
 }
 
+/** Which of several merge keys in one map counts. The standard allows only one, and PyYAML takes the last. */
+type MergeWinner = 'first' | 'last';
+
 /**
  * Changes a document so that it has no aliases, no merge keys (`<<`) and no keys that only hold anchors. Each value keeps its position in the text, and the
  * value of an alias gets that of the alias. With problems, the document is not usable.
  */
-export function expandAliases(document: YamlDocument): Expanded {
-  const expansion = new Expansion();
+export function expandAliases(document: YamlDocument, winner: MergeWinner = 'first'): Expanded {
+  const expansion = new Expansion(winner);
   const top = document.contents;
   expansion.expand(top, 0);
   if (isMap(top)) top.items = top.items.filter((pair) => !new RegExp(ANCHOR_KEY_PATTERN).test(keyOf(pair)));
@@ -58,8 +61,13 @@ class Expansion implements Expanded {
   readonly problems: AliasProblem[] = [];
   readonly uses: AliasUse[] = [];
   readonly #anchors = new Map<string, Anchored | 'open'>();
+  readonly #winner: MergeWinner;
   #characters = 0;
   #deepest = 0;
+
+  constructor(winner: MergeWinner) {
+    this.#winner = winner;
+  }
 
   /** Returns the value that takes the place of `node`. Aliases share the parts of their value, so this takes no more time than the limit allows. */
   expand(node: unknown, depth: number, overridden?: ReadonlySet<string>): unknown {
@@ -95,12 +103,13 @@ class Expansion implements Expanded {
   #pairs(pairs: readonly Pair[], depth: number): Pair[] {
     const own = new Set(pairs.filter((pair) => !isMerge(pair)).map(keyOf));
     const taken = new Set(own);
-    return pairs.flatMap((pair) => {
+    for (const pair of pairs) {
       this.expand(pair.key, depth);
       pair.value = this.expand(pair.value, depth, isMerge(pair) ? own : undefined);
-      if (!isMerge(pair)) return [pair];
-      return this.#merged(pair).filter((merged) => !taken.has(keyOf(merged)) && taken.add(keyOf(merged)));
-    });
+    }
+    const merges = (this.#winner === 'first' ? pairs : pairs.toReversed()).filter(isMerge);
+    const added = new Map(merges.map((pair) => [pair, this.#merged(pair).filter((merged) => !taken.has(keyOf(merged)) && taken.add(keyOf(merged)))]));
+    return pairs.flatMap((pair) => added.get(pair) ?? [pair]);
   }
 
   #merged({ key, value }: Pair): readonly Pair[] {

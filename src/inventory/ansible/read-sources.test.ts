@@ -49,6 +49,13 @@ describe('an inventory', () => {
     expect(a?.variables).toEqual({ 'x-base': { p: true, q: 'n' }, m: { p: true, q: 'n', r: 8, s: 90 }, v: 'no' });
   });
 
+  it('lets the last of two merge keys win, and the first map of a list', () => {
+    const { a } = read('a', 'hosts', { all: 'm: { <<: &a { p: 1 }, <<: &b { p: 2 } }\nl: { <<: [*a, *b] }' });
+    expect(a?.variables).toEqual({ m: { p: 2 }, l: { p: 1 } });
+  });
+
+  it('takes an empty list for a file without variables', () => expect(read('a', 'hosts', { all: '[]' })['a']?.variables).toEqual({}));
+
   it.each([
     ['x: [\n"a",\nb\n]', ['a', 'b']],
     ['x:\n  y: {\n  a: [1,\n2], # ]\n}\n  z: "a\nb"', { y: { a: [1, 2] }, z: 'a b' }],

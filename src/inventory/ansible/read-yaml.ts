@@ -39,6 +39,8 @@ export function readYaml({ path, text }: TextFile): Dictionary {
   if (error !== undefined) throw inventoryError(placeOf(error.pos[0]), `this is not valid YAML (${error.code.toLowerCase().replaceAll('_', ' ')})`);
   if (second !== undefined) throw inventoryError(placeOf(second.range[0]), 'a second YAML document starts here');
   const value = valueOf(withoutAliases(document, placeOf), placeOf) ?? new Map();
+  // Ansible skips such a file.
+  if (Array.isArray(value) && value.length === 0) return new Map();
   if (!isDictionary(value)) throw inventoryError(placeOf(document.range[0]), 'expected a map of names and values');
   return value;
 }
@@ -47,7 +49,7 @@ function withoutAliases(document: YamlDocument, placeOf: PlaceOf): unknown {
   // At the top of a document, keys with `x-` would be removed. Here they are ordinary names.
   const list = new YAMLSeq();
   list.items = [document.contents];
-  const [problem] = expandAliases(Object.assign(document, { contents: list })).problems;
+  const [problem] = expandAliases(Object.assign(document, { contents: list }), 'last').problems;
   if (problem !== undefined) throw inventoryError(placeOf(problem.offset), problem.message);
   return list.items[0];
 }
