@@ -19,6 +19,7 @@ describe('in logs', () => {
     `msg="{\\"password\\":\\"a;${SECRET}\\"}"`,
     `DB_PASSWORD=a,${SECRET}`,
     `login --password ${SECRET}`,
+    `auth_pass ${SECRET}`,
     `secret_key=${SECRET}`,
     `passphrase=${SECRET}`,
     `http://ops:p@${SECRET}@proxy:3128`,

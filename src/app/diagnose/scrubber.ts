@@ -17,6 +17,7 @@ const WHOLE_VALUES: readonly RegExp[] = [
   new RegExp(String.raw`((?:${PASSWORD}|secret|token)\\?["']? *[=:] *(\\?["']))(?:(?!\2)(?:\\.|[^\\\n])){1,${LONGEST_WORD}}`, 'gi'),
   new RegExp(String.raw`((?:${PASSWORD})=)(?!\\?["'])\S+`, 'gi'),
   new RegExp(String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token) +)(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`, 'gi'),
+  /(\bauth_pass +)\S+/g,
   /(:\/\/)[^\s/"]+(?=@)/g,
 ];
 

@@ -1,4 +1,5 @@
 import type { DiagnosisJson } from '../../contract/diagnosis.ts';
+import { AppError } from '../../errors/app-error.ts';
 import type { Paint } from '../../render/paint.ts';
 import { quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
@@ -17,6 +18,7 @@ export interface DiagnoseFlags extends CommonFlags, FileFlag, SudoFlags {
 
 export async function diagnose(this: CliContext, { file, out, node = [], ...sudo }: DiagnoseFlags): Promise<void> {
   const { terminal, verbs, version, interruption } = this;
+  if (out === '-') throw new AppError('usage', 'diagnose cannot write its archive to standard output', { hint: 'name a file with --out FILE' });
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const request = { loaded, fleet, out, nodes: node, version, signal: interruption.signal, onProgress: (line: string) => say(terminal, line) };
     answer(terminal, await (await verbs.diagnose()).diagnose(request), renderDiagnosis);
