@@ -58,6 +58,7 @@ it('adopts a cluster with encrypted Secrets through one host, and goes back', as
   expect(ended(await adopt(world, ...words))).toMatch(/adopt --undo -f \S+ goes back[^]*exit 0$/);
   expect(readFileSync(file, 'utf8')).toMatch(/name: cluster-local[^]*encrypted-secrets/);
   expect(Object.values(world.cluster?.secrets ?? {}).filter((key) => !key.startsWith('key '))).toEqual([]);
+  expect(ended(await adopt(world, '-f', file, '--check'))).toMatch(/next: kubewright adopt --finish/);
   expect(ended(await adopt(world, '-f', file, '--undo', '--yes'))).toMatch(/exit 0$/);
   expect([layoutOf(world), world.violations]).toEqual([before, []]);
 });

@@ -42,6 +42,8 @@ export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
   readonly found: FoundCluster;
   /** The `--allow` flags that its warnings need. */
   readonly flags: readonly string[];
+  /** An earlier run has done all stages. */
+  readonly isConverted: boolean;
 }
 
 /** Looks at the cluster, completes its file, and lists what an adoption converts and what prevents it. Changes nothing. Throws `refused` if there is nothing to adopt. */
@@ -56,17 +58,18 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   const { loaded, findings } = isResumed ? { loaded: given, findings: [] } : readCluster(given, { found, snapshot }, notes);
   // Preflight would take the machines of other nodes for new ones.
   const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
+  const isConverted = adoptionStateOf(found.facts) === 'converted';
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
     ...(isResumed ? [] : untried(found)),
-    ...(adoptionStateOf(found.facts) === 'converted' ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
+    ...(isConverted ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...findings,
   ];
   const open = all.filter(({ severity, code, node }) => severity === 'warning' && !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)));
   const report = judgedReportJson(all, preflight?.unknown ?? [], open.length === 0 && all.every(({ severity }) => severity !== 'error'));
-  return { loaded, report, found, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
+  return { loaded, report, found, isConverted, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
 }
 
 /** Whether an earlier run has started this adoption. Then the cluster no longer shows its old settings, and the file has them. */

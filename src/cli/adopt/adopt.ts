@@ -77,13 +77,13 @@ async function fileOf(context: CliContext, { host, file = DEFAULT_PATH, identity
 async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
   refuseTakeOver(flags, '--check');
   await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: true, ...(await fileOf(context, flags)) }, async ({ loaded, fleet }) => {
-    const { report, flags: needed } = await (await context.verbs.adopt()).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
+    const { report, isConverted, flags: needed } = await (await context.verbs.adopt()).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
     const hasErrors = report.findings.some(({ severity }) => severity === 'error');
     answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
-    say(
-      context.terminal,
-      `next: ${hasErrors ? 'fix the errors, and check again' : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`}`,
-    );
+    const next = isConverted
+      ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
+      : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
+    say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
     exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
   });
 }
