@@ -71,6 +71,11 @@ function machineOf(world: SimWorld, record: RunEvent): SimMachine {
 
 /** Starts all machines that are off, except those of dead nodes. */
 export function powerUp(world: SimWorld): void {
-  for (const machine of world.machines.values()) if (!machine.isUp && !world.dead.includes(machine.name)) machine.boot();
+  for (const machine of world.machines.values()) {
+    if (machine.isUp || world.dead.includes(machine.name)) continue;
+    // A script that the power cut has ended would report the end of its restart only when the clock moves on.
+    world.endRestart(machine);
+    machine.boot();
+  }
   settleWorld(world);
 }
