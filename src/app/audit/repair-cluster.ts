@@ -6,6 +6,7 @@ import { auditView } from '../../rules/audit/audit-view.ts';
 import { hostIdOfMachine } from '../../planners/repair/repair-planning.ts';
 import type { ByHand } from '../../planners/repair/repair-planning.ts';
 import { whyNoApi, planRepair, repairProbes } from '../../planners/repair/plan-repair.ts';
+import { revertedRepairs } from '../../planners/repair/reverted-repairs.ts';
 import { auditFindings } from '../../rules/audit/audit-rules.ts';
 import type { RuleResult } from '../../rules/finding.ts';
 import { observeSettled } from '../look/observe-settled.ts';
@@ -62,7 +63,8 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   if (asked !== undefined) await refuseRejectedPods(plan, asked, signal);
   return {
     report: reportOf(chosen, audited),
-    ...{ journalName, plan, json: toJson(cluster, plan), refused, byHand, snapshot, controlPlanes, fleet },
+    ...{ journalName, plan, json: toJson(cluster, plan), refused, snapshot, controlPlanes, fleet },
+    byHand: [...byHand, ...revertedRepairs({ view, findings })],
     ownValues: Object.fromEntries(view.machines.map(({ name, addresses }) => [name, addresses])),
     artifacts: new Map(),
     expected: undefined,

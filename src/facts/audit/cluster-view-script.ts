@@ -12,7 +12,7 @@ import { ASK_SERVERS } from './ask-servers.ts';
 import type { ClusterAccess, EtcdAccess } from './cluster-access.ts';
 
 /** ConfigMaps that all nodes share. Some network plugins keep addresses of etcd in theirs. */
-const CONFIG_MAPS = ['kubeadm-config', 'kubelet-config', 'kube-proxy', 'coredns', 'calico-config', 'cilium-config', 'kube-router-netpol'];
+const CONFIG_MAPS = ['kubeadm-config', 'kubelet-config', 'kube-proxy', 'coredns', 'calico-config', 'cilium-config', 'kube-router-netpol', 'kubewright'];
 
 /** kubeadm writes this name into every API server's certificate. */
 const SERVER_NAME = 'kubernetes';
