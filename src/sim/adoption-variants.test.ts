@@ -80,6 +80,17 @@ it("adopts a cluster behind kube-vip, with the flags and mirrors of Kubespray's 
   expect([first.has(pod), worker.facts.kubeconfigs[KUBELET_CONF]?.server]).toEqual([true, server]);
 });
 
+it('repairs the shared address of a control plane that has left, but rejects another address on one node', async () => {
+  const world = foreign('kubespray');
+  const advertise = (node: string): void => edit(world.machine(node), API_SERVER, /--advertise-address=[\d.]+/, '--advertise-address=10.0.0.10');
+  advertise('cp-2');
+  expect(await reasonsAgainst(world)).toContain('advertise-address');
+  for (const node of ['cp-1', 'cp-3']) advertise(node);
+  expect(await reasonsAgainst(world)).toBe('');
+  expect(await adopted(world, await completedFile(world))).toEqual([]);
+  for (const n of [1, 2, 3]) expect(world.machine(`cp-${n}`).command('kube-apiserver')).toContain(`--advertise-address=10.0.0.1${n}`);
+});
+
 it.each(['demo', 'other'])('gives the endpoint of audit --fix for %s back, though others have edited /etc/hosts', async (name) => {
   const world = foreign('kubespray');
   const { endpoint } = (await load(draft.text.replace('name: demo', `name: ${name}`))).cluster.wide;

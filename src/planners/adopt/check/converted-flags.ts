@@ -1,6 +1,6 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
 import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../../model/etcd-35.ts';
-import { controlPlanesOf, etcdVersionsOf, getsEtcdPod } from '../found-cluster.ts';
+import { controlPlanesOf, etcdVersionsOf, getsEtcdPod, runningFlag } from '../found-cluster.ts';
 import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 
@@ -41,10 +41,16 @@ export function convertedFlag(flag: Flag, place: Place): Converted {
   }
 }
 
+/** The address of a control plane, or one that all of them advertise. Its control plane may have left the cluster. */
+function isShared(advertised: string, found: FoundCluster): boolean {
+  const controlPlanes = controlPlanesOf(found);
+  if (controlPlanes.some(({ address }) => address === advertised)) return true;
+  return controlPlanes.length > 1 && controlPlanes.every((node) => runningFlag(node, 'kube-apiserver', 'advertise-address') === advertised);
+}
+
 function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
-  if (name === 'advertise-address' && value !== node.address && controlPlanesOf(found).some(({ address }) => address === value))
-    return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
+  if (name === 'advertise-address' && value !== node.address && isShared(value, found)) return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
   // Kubespray sets it up to 2.31. The check rejects the reconciler that reads it.
   if (name === 'apiserver-count') return { note: 'loses --apiserver-count, which has no effect' };
   if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
