@@ -43,8 +43,15 @@ function progress(action: UnitAction, reading: Reading<View>): Progress {
 /** `reload-or-restart` starts a unit that does not run. */
 const verb = ({ onChange }: UnitAction): string => (onChange === 'reload' ? 'reload-or-restart' : 'restart');
 
+/** Shell that succeeds if systemd knows all files of the unit in `/etc`. `NeedDaemonReload` stays `no` if new ones shadow those of a package. */
+function knowsFiles(unit: string): string {
+  const path = quote(`/etc/systemd/system/${unit}`);
+  const loaded = command('systemctl', 'show', '-p', 'FragmentPath,DropInPaths', '--value', unit);
+  return `(loaded=$(${loaded} | tr ' ' '\\n'); for file in ${path} ${path}.d/*.conf; do [ ! -f "$file" ] || echo "$loaded" | grep -qxF "$file" || exit 1; done)`;
+}
+
 /** Shell that succeeds if the unit starts at boot and systemd has read its files since their last change. */
-const isCurrent = (unit: string): string => `[ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ]`;
+const isCurrent = (unit: string): string => `{ [ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ] && ${knowsFiles(unit)}; }`;
 
 /**
  * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's current file. It fails otherwise. systemd reads a unit when it is

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { kubewright, mustKubewright, startKubewright } from '../kubewright.ts';
+import { read } from '../on-machine.ts';
 import { kubectl } from '../operator-kubectl.ts';
 import type { TestLab } from '../test-lab.ts';
 import { hostFlags, layoutOf } from './foreign-cluster.ts';
@@ -17,6 +18,7 @@ export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS
   it('adopts the cluster through one host, and then plans nothing', async () => {
     await mustKubewright([...adopt, ...hostFlags(state.machines[0]!)]);
     expect(await stepsLeft(state)).toEqual([]);
+    for (const node of state.nodes) expect(await read(node, 'readlink /proc/$(systemctl show -p MainPID --value kubelet)/exe')).toContain('/kubewright/store/');
   });
 
   it('restores the old layout, and keeps a write from in between', async () => {
