@@ -11,7 +11,8 @@ function judgeKubelet({ processes }: HostFacts, own: ExpectedNode): readonly Ver
   const [name, address] = [own.name, ownAddressesOf(own).join(',')];
   const kubelets = processes.filter((process) => process.name === 'kubelet');
   if (kubelets.length === 0) return complainOf(['kubelet does not run'], { node: name });
-  const given = kubelets.map(({ args }) => flagsOf(args).get('node-ip')?.join(',') ?? 'absent');
+  // /etc/default/kubelet often repeats the flag, and the last one counts.
+  const given = kubelets.map(({ args }) => flagsOf(args).get('node-ip')?.at(-1) ?? 'absent');
   return given.includes(address) ? [] : complainOf([`kubelet --node-ip is ${given.join(' and ')}, the node's own address is ${address}`], { node: name });
 }
 
