@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Planned, Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
@@ -246,6 +246,23 @@ describe('a unit', () => {
     root.standIn('systemctl', `[ "$1" != show ] || printf '%s\\n' LoadState=loaded ActiveState=inactive FragmentPath=${folder}/systemd/system/x.service NeedDaemonReload=no`);
     root.run([means({ kind: 'unit', unit: 'x.service', want: 'enabled', inputs: [], onChange: 'restart' })]);
     expect(root.calls().at(-1)).toBe(call);
+  });
+
+  it.each([
+    ['/lib', '/etc', true],
+    ['/etc', '/lib', true],
+    ['/etc', '/etc', false],
+  ])("with its file from %s and its drop-in from %s is read again if files in /etc shadow a package's", (ofUnit, ofDropIn, isRead) => {
+    const at = (folder: string, name: string): string => root.at(`${folder}/systemd/system/${name}`);
+    root.moves('/etc/systemd/system');
+    mkdirSync(at('/etc', 'x.service.d'), { recursive: true });
+    for (const name of ['x.service', 'x.service.d/a.conf']) writeFileSync(at('/etc', name), '');
+    root.standIn(
+      'systemctl',
+      `case "$*" in is-enabled*) echo enabled;; *DropInPaths*) echo ${at(ofUnit, 'x.service')} ${at(ofDropIn, 'x.service.d/a.conf')};; show*) echo no;; esac`,
+    );
+    root.run([means({ kind: 'unit', unit: 'x.service', want: 'running', inputs: [], onChange: 'restart' })]);
+    expect(root.calls().includes('systemctl enable -q x.service')).toBe(isRead);
   });
 
   it('that is enabled already is enabled again only if systemd must read its files', () => {

@@ -51,7 +51,8 @@ function knowsFiles(unit: string): string {
 }
 
 /** Shell that succeeds if the unit starts at boot and systemd has read its files since their last change. */
-const isCurrent = (unit: string): string => `{ [ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ] && ${knowsFiles(unit)}; }`;
+const isCurrent = (unit: string): string =>
+  `{ [ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ] && ${knowsFiles(unit)}; }`;
 
 /**
  * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's current file. It fails otherwise. systemd reads a unit when it is
