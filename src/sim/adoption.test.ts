@@ -61,6 +61,7 @@ describe.each(['kubespray', 'kubeadm'] as const)('a cluster in the layout of %s'
     await expect(applyOn(world, grown)).rejects.toThrow('the adoption of this cluster is not finished');
     expect(await run(finishOn, world, loaded)).toEqual([]);
     await expect(undoOn(world, loaded)).rejects.toThrow('has ended the way back');
+    expect((await planOn(world, grown)).plan.steps.map(({ id }) => id)).toContain('cluster/joined-ready');
     expect(await run(applyOn, world, grown)).toEqual([]);
     if (layout === 'kubeadm' && !isWhole) return;
     // The images of the simulation have no ipset, which the mode ipvs needs.

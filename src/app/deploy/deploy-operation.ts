@@ -64,9 +64,10 @@ export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed
 
 const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies readonly Action['kind'][];
 
-/** Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one. */
+/** Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one. In an adopted cluster, the plan waits for them. */
 function awaitsNetworkPlugin({ loaded, json }: PlannedCluster): boolean {
-  return partListsOf(loaded.cluster).network.owner === 'user' && json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
+  const isJoining = json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
+  return partListsOf(loaded.cluster).network.owner === 'user' && isJoining && !json.steps.some(({ id }) => id === 'cluster/joined-ready');
 }
 
 /** If the lock cannot be written, the deployment continues. */

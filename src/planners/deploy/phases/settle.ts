@@ -1,3 +1,4 @@
+import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
 import { awaitedWorkloads } from '../../addons/part-actions.ts';
 import { planEarlyReady } from '../../entries/plan-entries.ts';
 import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
@@ -11,7 +12,7 @@ import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
 const READY_SECONDS = 180;
-/** Nodes may have to pull the images of a network plugin that is a chart. */
+/** Nodes may have to pull the images of a network plugin that is a chart or the user's. */
 const PULLED_READY_SECONDS = 600;
 const ROLLOUT_SECONDS = 180;
 
@@ -31,7 +32,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
   ];
   const ready = planReady(deployment, reached, [...changes, planEarlyReady(planning, reached.entries, after(...unrefused(changes)))]);
-  if (isRefused(ready)) planJoinedReady(planning, reached);
+  if (isRefused(ready) || hasAdoptedNetwork(planning)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({
@@ -56,14 +57,24 @@ function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kub
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
     needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
     actions: [
-      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: planning.parts.network.isEntry === true ? PULLED_READY_SECONDS : READY_SECONDS }),
+      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: readySeconds(planning) }),
       ...awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
     ],
   });
 }
 
-/** While a machine is unreachable, the cluster cannot settle. The run still waits for the nodes that it joins. */
-function planJoinedReady({ board }: Planning, { addons, proofs }: Before): void {
+/** The user's network plugin runs already, so new nodes become Ready by themselves. */
+function hasAdoptedNetwork({ parts, board }: Planning): boolean {
+  return parts.network.owner === 'user' && board.read(undefined, adoptionStateKey) === 'finished';
+}
+
+function readySeconds({ parts: { network } }: Planning): number {
+  return network.owner === 'user' || network.isEntry === true ? PULLED_READY_SECONDS : READY_SECONDS;
+}
+
+/** A run that cannot wait for the whole cluster, for example because a machine is unreachable, still waits for the nodes that it joins. */
+function planJoinedReady(planning: Planning, { addons, proofs }: Before): void {
+  const { board } = planning;
   const joined = joinedSoFar(board);
   if (joined.length === 0) return;
   board.add({
@@ -72,6 +83,6 @@ function planJoinedReady({ board }: Planning, { addons, proofs }: Before): void 
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(addons.network, ...joined.map((node) => proofs.get(node))),
-    actions: joined.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: READY_SECONDS }), awaitNetworkPods(node)]),
+    actions: joined.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: readySeconds(planning) }), awaitNetworkPods(node)]),
   });
 }
