@@ -7,6 +7,7 @@ import type { KubeadmUpgradedAction } from './kubeadm-upgraded.ts';
 vi.setConfig({ testTimeout: 60_000 });
 
 const MANIFESTS = '/etc/kubernetes/manifests';
+const NO_LEASES = 'case "$*" in *lease*) exit 1;; esac';
 const health = { server: 'https://10.0.0.11:6443', path: '/readyz' };
 const upgrade: KubeadmUpgradedAction = {
   ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config: [] },
@@ -36,9 +37,17 @@ it('changes what all nodes share only after the new static pods work, and no add
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'new kube-apiserver']);
 });
 
+it('starts kubeadm only after the scheduler and the controller manager lead again', () => {
+  const looks = root.at('looks');
+  const leases = `echo >> ${looks}; n=$(wc -l < ${looks}); echo "kube-scheduler|$n"; echo "kube-controller-manager|$((n / 4))"`;
+  root.standIn('kubectl', `case "$*" in *lease*) ${leases};; *) echo '"gitVersion": "v1.37.2"';; esac`);
+  expect(run()).toMatchObject({ exitCode: 0 });
+  expect(root.calls().flatMap((call) => /^kubeadm|lease/.exec(call) ?? [])).toEqual(['lease', 'lease', 'lease', 'lease', 'kubeadm', 'kubeadm']);
+});
+
 it('restores the old API server if the new one ends again and again, although kubeadm succeeds', () => {
   const works = `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`;
-  root.standIn('kubectl', `[ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
+  root.standIn('kubectl', `${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
   root.standIn('crictl', `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *) [ ! -e ${root.at('asked')} ] || echo c$$ ;; esac`);
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1 with v1\.37\.2.*\n.*unknown flag: --x/)]);
@@ -59,7 +68,7 @@ it('does not wait for kubeadm while the new API server cannot start, and leaves 
 });
 
 it('waits for a component whose containers ended before this run', () => {
-  root.standIn('kubectl', `[ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 1; }\necho '"gitVersion": "v1.37.2"'`);
+  root.standIn('kubectl', `${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 1; }\necho '"gitVersion": "v1.37.2"'`);
   root.standIn('crictl', `case "$*" in *json*) echo '  "attempt": 3' ;; *) printf 'c1\\nc2\\nc3\\n' ;; esac`);
   expect(run()).toMatchObject({ exitCode: 0 });
 });

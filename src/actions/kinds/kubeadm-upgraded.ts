@@ -11,6 +11,7 @@ import { withCluster, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
+import { AWAIT_LEADERS } from './leaders-shell.ts';
 import type { UpgradedPod } from './upgrade-proof-shell.ts';
 import { READY_SECONDS, proofShell, watchShell } from './upgrade-proof-shell.ts';
 import { fileKey } from '../../facts/keys.ts';
@@ -141,6 +142,7 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   script: (action) => ({
     shell: [
+      ...(action.isFirst ? [AWAIT_LEADERS] : []),
       PATCHES_SHELL,
       writeConfig(action.config),
       keepShell(action.pods),
