@@ -1,11 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
+import { defaultVersion, findRelease, isForNewClusters } from '../../../src/catalogue/catalogue.ts';
 import { POD_CIDR } from '../kubeadm/flannel.ts';
 import { authorityPin, newSecrets } from '../kubeadm/init-and-join.ts';
-import { cachedArtifacts, installMachines, testedRelease } from '../kubeadm/install-machine.ts';
+import { cachedArtifacts, installMachines } from '../kubeadm/install-machine.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
-import { DNS_ADDRESS, ETCD_PKI, LIKE_KUBESPRAY, PKI, SCHEDULER_CONFIG } from './kubespray-files.ts';
+import { DNS_ADDRESS, ETCD_PKI, PKI, SCHEDULER_CONFIG, likeKubespray } from './kubespray-files.ts';
+import { olderArtifacts } from './older-artifacts.ts';
 
 const API = 'kubeadm.k8s.io/v1beta4';
 const SLOW = { deadlineMs: 300_000, isSecret: true };
@@ -15,11 +17,12 @@ const ENCRYPTION = `${PKI}/secrets_encryption.yaml`;
 const flags = (values: Readonly<Record<string, string>>): object => ({ extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })) });
 
 /** With the fault that kubewright exists for: all API servers advertise the address of the first. */
-function sharedDocuments(first: Machine, controlPlanes: readonly Machine[]): readonly object[] {
+function sharedDocuments(first: Machine, controlPlanes: readonly Machine[], version: string): readonly object[] {
   const common = { 'bind-address': '0.0.0.0', profiling: 'False' };
   const apiServer = flags({
     ...common,
     'advertise-address': first.address,
+    'apiserver-count': String(controlPlanes.length),
     'anonymous-auth': 'True',
     'authorization-mode': 'Node,RBAC',
     'endpoint-reconciler-type': 'lease',
@@ -39,7 +42,7 @@ function sharedDocuments(first: Machine, controlPlanes: readonly Machine[]): rea
       apiVersion: API,
       kind: 'ClusterConfiguration',
       clusterName: 'cluster.local',
-      kubernetesVersion: `v${testedRelease().kubernetes}`,
+      kubernetesVersion: `v${version}`,
       certificatesDir: PKI,
       controlPlaneEndpoint: `${first.address}:6443`,
       etcd: { external },
@@ -91,18 +94,21 @@ ${KUBECTL} -n kube-system delete service kube-dns
 ${KUBECTL} -n kube-system get configmap kube-proxy -o yaml | sed 's|server: .*|server: https://127.0.0.1:6443|' | ${KUBECTL} replace -f -`;
 
 /** Builds a cluster in Kubespray's layout on bare machines, with kubeadm and without a network plugin. */
-export async function buildLikeKubespray(machines: readonly Machine[]): Promise<void> {
+export async function buildLikeKubespray(machines: readonly Machine[], directory: string, version: string = defaultVersion): Promise<void> {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const [first, ...others] = controlPlanes as [Machine, ...Machine[]];
-  await installMachines(machines, await cachedArtifacts(), LIKE_KUBESPRAY);
+  const isOlder = !isForNewClusters(version);
+  const artifacts = await (isOlder ? olderArtifacts(version, directory) : cachedArtifacts());
+  await installMachines(machines, artifacts, { ...likeKubespray(isOlder), pauseImage: findRelease(version)!.images.pause });
   await Promise.all(machines.map((machine) => read(machine, `mkdir -p ${PKI}; ln -s ${PKI} /etc/kubernetes/pki`)));
   await startEtcd(first, controlPlanes);
   const { token } = newSecrets();
-  const registration = ({ name }: Machine): object => ({ nodeRegistration: { name, ignorePreflightErrors: ['all'], imagePullPolicy: 'Never' } });
+  // An older kubelet pauses its pods when it restarts, so a service needs replicas on the control planes too.
+  const registration = ({ name }: Machine): object => ({ nodeRegistration: { name, ignorePreflightErrors: ['all'], imagePullPolicy: 'Never', ...(isOlder && { taints: [] }) } });
   const own = ({ address }: Machine): object => ({ localAPIEndpoint: { advertiseAddress: address } });
   await kubeadm(first, 'init', [
     { apiVersion: API, kind: 'InitConfiguration', bootstrapTokens: [{ token }], ...own(first), ...registration(first) },
-    ...sharedDocuments(first, controlPlanes),
+    ...sharedDocuments(first, controlPlanes, version),
   ]);
   await read(first, ADDONS);
   await copyTo(others, await read(first, `tar -c ${PKI}/ca.* ${PKI}/sa.* ${PKI}/front-proxy-ca.* | base64`, SLOW));

@@ -13,7 +13,7 @@ export const SCHEDULER_CONFIG = '/etc/kubernetes/kubescheduler-config.yaml';
 
 const unit = (service: readonly string[]): string => ['[Service]', ...service, 'Restart=always', 'RestartSec=2', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
 
-function kubeletConfig({ address }: Machine): object {
+function kubeletConfig({ address }: Machine, isOlder: boolean): object {
   return {
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
@@ -38,11 +38,11 @@ function kubeletConfig({ address }: Machine): object {
     nodeStatusUpdateFrequency: '10s',
     kubeReserved: { cpu: '100m', memory: '256Mi' },
     eventRecordQPS: 50,
-    crashLoopBackOff: { maxContainerRestartPeriod: '2s' },
+    ...(!isOlder && { crashLoopBackOff: { maxContainerRestartPeriod: '2s' } }),
   };
 }
 
-function kubeletFiles(machine: Machine): readonly MachineFile[] {
+function kubeletFiles(machine: Machine, isOlder: boolean): readonly MachineFile[] {
   const flags = [
     ...['--v=2', `--node-ip=${machine.address}`, `--hostname-override=${machine.name}`, '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf'],
     ...['--config=/etc/kubernetes/kubelet-config.yaml', '--kubeconfig=/etc/kubernetes/kubelet.conf', '--runtime-cgroups=/system.slice/containerd.service'],
@@ -50,17 +50,18 @@ function kubeletFiles(machine: Machine): readonly MachineFile[] {
   return [
     { path: '/etc/systemd/system/kubelet.service', text: unit(['EnvironmentFile=-/etc/kubernetes/kubelet.env', 'ExecStart=/usr/local/bin/kubelet $KUBELET_ARGS']) },
     { path: '/etc/kubernetes/kubelet.env', text: `KUBELET_ARGS="${flags.join(' ')}"\n` },
-    { path: '/etc/kubernetes/kubelet-config.yaml', text: stringify(kubeletConfig(machine)) },
+    { path: '/etc/kubernetes/kubelet-config.yaml', text: stringify(kubeletConfig(machine, isOlder)) },
   ];
 }
 
-function etcdFiles({ name, address }: Machine, controlPlanes: readonly Machine[]): readonly MachineFile[] {
+function etcdFiles({ name, address }: Machine, controlPlanes: readonly Machine[], isOlder: boolean): readonly MachineFile[] {
   const memberOf = (node: string): string => `etcd${controlPlanes.findIndex((other) => other.name === node) + 1}`;
   const tls = { TRUSTED_CA_FILE: `${ETCD_PKI}/ca.pem`, CERT_FILE: `${ETCD_PKI}/member-${name}.pem`, KEY_FILE: `${ETCD_PKI}/member-${name}-key.pem`, CLIENT_CERT_AUTH: 'True' };
   const variables = {
     NAME: memberOf(name),
     DATA_DIR: '/var/lib/etcd',
     PROXY: 'off',
+    ...(isOlder && { ENABLE_V2: true }),
     METRICS: 'basic',
     INITIAL_CLUSTER_TOKEN: 'k8s_etcd',
     INITIAL_CLUSTER_STATE: 'new',
@@ -118,7 +119,8 @@ function balancerFiles(controlPlanes: readonly Machine[], image: string): readon
 /** A setting that differs from containerd's default. */
 const OF_CONTAINERD = [/^ +restrict_oom_score_adj.*$/m, '$&\n  enable_unprivileged_ports = false'] as const;
 
-export const LIKE_KUBESPRAY: Installation = {
+/** `isOlder`: for a release before 1.35, with etcd 3.5. */
+export const likeKubespray = (isOlder: boolean): Installation => ({
   programFolder: 'usr/local/bin',
   ofControlPlanes: ['etcd', 'etcdctl'],
   hasBalancer: false,
@@ -126,7 +128,7 @@ export const LIKE_KUBESPRAY: Installation = {
     ...machineFiles(machine, controlPlanes, pauseImage)
       .filter(({ path }) => /containerd|crictl|sysctl/.test(path))
       .map(({ path, text }) => ({ path, text: text.replace('/usr/bin/', '/usr/local/bin/').replace(...OF_CONTAINERD) })),
-    ...kubeletFiles(machine),
-    ...(machine.role === 'control-plane' ? etcdFiles(machine, controlPlanes) : balancerFiles(controlPlanes, pauseImage)),
+    ...kubeletFiles(machine, isOlder),
+    ...(machine.role === 'control-plane' ? etcdFiles(machine, controlPlanes, isOlder) : balancerFiles(controlPlanes, pauseImage)),
   ],
-};
+});

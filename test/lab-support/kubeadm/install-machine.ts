@@ -27,6 +27,8 @@ export interface Installation {
   readonly hasBalancer: boolean;
   /** The machines have containerd 1 and runc already, and containerd does not run. */
   readonly hasPackagedRuntime?: true;
+  /** Default: that of the tested release. */
+  readonly pauseImage?: string;
 }
 
 const WITH_BALANCER: Installation = { programFolder: 'usr/bin', ofControlPlanes: ['etcdctl'], files: machineFiles, hasBalancer: true };
@@ -71,7 +73,7 @@ async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlan
     CNI_PLUGINS.map((name) => pathOf(artifacts, name)),
   );
   const files = how
-    .files(machine, controlPlanes, testedRelease().images.pause)
+    .files(machine, controlPlanes, how.pauseImage ?? testedRelease().images.pause)
     .map(({ path, text }) => `mkdir -p "$(dirname ${quote(path)})"\nprintf %s ${quote(text)} > ${quote(path)}`);
   const units = ['systemctl daemon-reload', 'sysctl -q --system 2> /dev/null || true', 'systemctl enable -q kubelet'];
   await read(machine, ['set -e', ...files, ...(how.hasBalancer ? [`echo '127.0.0.1 ${STABLE_ENDPOINT.host}' >> /etc/hosts`] : []), ...units].join('\n'));
