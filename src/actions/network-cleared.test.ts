@@ -128,3 +128,18 @@ describe('the packet filter', () => {
     expect(root.calls().includes('nft delete table ip nat')).toBe(isDeleted);
   });
 });
+
+it.each([
+  ['eth0 lo ', ['cni0']],
+  ['cni0 eth0 lo ', []],
+  [undefined, []],
+])('removes the bridge that a pod has made since the plan, unless it may be older than the cluster: %j', (was, removed) => {
+  for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+  root.moves('/sys/class/net');
+  for (const link of ['cni0', 'docker0', 'eth0']) mkdirSync(root.at('/sys/class/net', link), { recursive: true });
+  if (was !== undefined) put(root.at('state', 'ledger.jsonl'), `${JSON.stringify({ path: 'network interfaces', what: 'links', was })}\n`);
+  put(root.at('calls'), '');
+  root.standIn('ip');
+  expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: [] })]).exitCode).toBe(0);
+  expect(root.calls()).toEqual(removed.map((link) => `ip link delete ${link}`));
+});

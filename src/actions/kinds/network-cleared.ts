@@ -1,8 +1,9 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import { formOf } from '../../facts/ledger/ledger-facts.ts';
 import { IP_SETS_SHELL } from '../../shell/ip-sets-shell.ts';
-import { CLUSTER_CHAINS, CLUSTER_TABLES, STATE_SHELL } from '../../shell/ledger-shell.ts';
+import { CLUSTER_CHAINS, CLUSTER_LINKS, CLUSTER_TABLES, STATE_SHELL } from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { LEDGER } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -43,6 +44,14 @@ function ours(name) { return listed(name, "KW_CHAINS") || (generated(name) && !l
 }
 /^COMMIT/ { for (i = 1; i <= count; i++) print "-X " chains[i]; print }`;
 
+/** The first pod of a node makes `cni0`, perhaps after the plan. With its old address, no pod would start after the node has joined again. */
+const REMOVE_LATER_LINKS = `if earlier=$(grep -sF '"what":"links"' ${LEDGER}); then
+  for link in /sys/class/net/*; do
+    link=\${link##*/}
+    case $link in ${CLUSTER_LINKS}) echo "$earlier" | grep -qwF "$link" || ip link delete "$link" 2> /dev/null || : ;; esac
+  done
+fi`;
+
 /** `is_empty FAMILY NAME`: the table has no rules, only base chains that accept. */
 const IS_EMPTY = `is_empty() { ! nft list table "$1" "$2" 2>/dev/null | grep -qvE '^(table |[[:space:]]*(chain .*|type .* policy accept;|\\})?$)'; }`;
 
@@ -71,6 +80,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       ...links.map(
         (link) => `if [ -e ${quote(`/sys/class/net/${link}`)} ]; then ${command('ip', 'link', 'delete', link)} 2>/dev/null || [ ! -e ${quote(`/sys/class/net/${link}`)} ]; fi`,
       ),
+      REMOVE_LATER_LINKS,
       `export KW_CHAINS=${quote(` ${chains.filter((chain) => IS_CHAIN.test(chain)).join(' ')} `)}`,
       `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
       `for filter in $(kw_filters); do $filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
