@@ -1,17 +1,18 @@
 import type { FindingJson } from '../../contract/report.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 import { movesEtcd } from '../../planners/adopt/etcd-move.ts';
 import { controlPlanesOf, getsEtcdPod } from '../../planners/adopt/found-cluster.ts';
 import type { FoundCluster } from '../../planners/adopt/found-cluster.ts';
-import { pausesReadiness } from '../../planners/adopt/older-kubelets.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 
 /** The warning for conversions that have run only in the simulation. The cluster must still have its old layout. */
 export function untried(found: FoundCluster): readonly FindingJson[] {
   const version = plainVersion(found.facts.version);
+  const controlPlanes = controlPlanesOf(found);
   const evidence = [
     ...(movesEtcd(found) ? ['etcd moves to other machines'] : []),
-    ...(controlPlanesOf(found).every(getsEtcdPod) ? [] : ['etcd runs in static pods, as with kubeadm']),
-    ...(pausesReadiness(version) ? [`the cluster has Kubernetes ${version}`] : []),
+    ...(controlPlanes.length === 1 || controlPlanes.every(getsEtcdPod) ? [] : ['several members of etcd run in static pods, as with kubeadm']),
+    ...(isBefore(version, '1.33') ? [`the cluster has Kubernetes ${version}`] : []),
   ];
   if (evidence.length === 0) return [];
   return [

@@ -40,7 +40,7 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
     brief: 'take over a running cluster that Kubespray or kubeadm made',
     text: [
       "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.",
-      'Clusters with etcd in static pods or on other machines, and those before 1.35, were tested only in a simulation. They need --allow adopt-untried.',
+      'Clusters with etcd in several static pods or on other machines, and those before 1.33, were tested only in a simulation. They need --allow adopt-untried.',
       'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
       'Until --finish, --undo restores the old layout, and other commands that change the cluster are rejected.',
       'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',
