@@ -9,6 +9,7 @@ const PASSED_OVER: Readonly<Record<string, string>> = {
   '/run': 'memory: what counts of it, mounts and namespaces, is listed by itself',
   '/tmp': 'memory',
   '/var/tmp': 'directories that systemd makes at each boot',
+  '/var/backups': 'copies that dpkg-db-backup.timer makes at midnight',
   '/var/log/journal': 'logs',
   '/var/log/wtmp': 'who logged in',
   '/var/log/lastlog': 'who logged in',
