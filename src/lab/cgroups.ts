@@ -1,6 +1,6 @@
 import type { Dirent } from 'node:fs';
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import type { Hierarchy } from './cgroup-hierarchies.ts';
 import { freezerOf, isUnified, readHierarchies } from './cgroup-hierarchies.ts';
@@ -97,6 +97,17 @@ export async function setFrozen(name: string, isFrozen: boolean, signal?: AbortS
     signal,
     details: async () => [await state()],
   });
+}
+
+/** Continues the cgroup, and also those of its children that were paused by themselves. It does not wait. */
+export async function thawTree(name: string): Promise<void> {
+  const freezer = freezerOf(await readHierarchies(), name);
+  if (freezer === undefined) return;
+  const thaw = async (directory: string): Promise<void> => {
+    await writeFile(join(directory, basename(freezer.switch)), freezer.off, { flag: 'r+' }).catch(textIfGone);
+    await Promise.all((await childrenOf(directory)).map(thaw));
+  };
+  await thaw(dirname(freezer.switch));
 }
 
 /** Names of the top-level cgroups of all hierarchies. */

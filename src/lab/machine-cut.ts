@@ -1,4 +1,4 @@
-import { processesOf, removeCgroup, setFrozen } from './cgroups.ts';
+import { processesOf, removeCgroup, thawTree } from './cgroups.ts';
 import type { MachineRef } from './lab-names.ts';
 import { cgroupName } from './lab-names.ts';
 import { machinePaths } from './lab-paths.ts';
@@ -28,8 +28,8 @@ async function killAll(machine: MachineRef): Promise<boolean> {
   const { all, supervisor } = await machineProcesses(machine);
   if (supervisor !== undefined) kill(supervisor);
   for (const pid of all) kill(pid);
-  // Paused processes of a killed `lab save` die only when they continue.
-  await setFrozen(cgroupName(machine), false);
+  // With cgroup v1, paused processes die only when they continue. A killed `lab save` leaves such, and so does a runc that was starting a container.
+  await thawTree(cgroupName(machine));
   return all.length === 0;
 }
 
