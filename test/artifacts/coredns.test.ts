@@ -79,6 +79,8 @@ it('changes the Corefile and the resources, and puts both back if a new pod ends
   expect(first.exitCode, first.output).toBe(0);
   expect([corefile(), field('deployment/coredns', `${CONTAINER}.resources`)]).toEqual([first.text, '{"limits":{"memory":"1Gi"}}']);
 
+  // kubectl would not restart a paused Deployment.
+  system('rollout', 'pause', 'deployment/coredns');
   // No kubelet runs here, so a stand-in lists the new pod.
   const before = field('deployment/coredns', '.metadata.annotations} {.spec');
   const real = readFileSync(local.root.at('bin', 'kubectl'), 'utf8').trim().split('\n').at(-1) ?? '';

@@ -46,6 +46,10 @@ const PUT_COREFILE = `put_corefile() {
   ${system('patch', 'configmap/coredns', '--type=merge', '--patch-file')} "$KW_IN/corefile.yaml"
 }`;
 
+/** Not `kubectl rollout restart`: it fails for a paused Deployment and twice in one second, and the new Corefile would then stay without a proof. */
+const RESTART = `printf '{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"%s"}}}}}' "$(date -u +%FT%T.%NZ)" > "$KW_IN/restart.json"
+${patchFrom('"$KW_IN/restart.json"')}`;
+
 const UNDO = `jsonpath={"{"}"metadata":{"{"}"annotations":{"{"}"${DNS_FIELDS_ANNOTATION}":"{.metadata.annotations.${DNS_FIELDS_ANNOTATION.replace('.', '\\.')}}"{"}}"},"spec":{"{"}"replicas":{.spec.replicas},"template":{.spec.template}{"}}"}`;
 const PODS = 'jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].ready} {.status.containerStatuses[0].restartCount}{"\\n"}{end}';
 
@@ -112,7 +116,7 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       // A patch that the API server rejects must leave the Corefile as it is.
       ...(corefile === undefined ? [] : [`${patchFrom(inputWords([patch]))} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
       patchFrom(inputWords([patch])),
-      ...(corefile === undefined ? [] : [system('rollout', 'restart', COREDNS_OBJECT)]),
+      ...(corefile === undefined ? [] : [RESTART]),
       ...(isProven ? [proofShell(corefile !== undefined)] : []),
     ].join('\n'),
     inputs: [patch, ...(corefile === undefined ? [] : [corefile.content])],
