@@ -14,7 +14,14 @@ const SUBNET = '10.88.239.0/24';
 const TOOL = 'bin/kubewright';
 const CLUSTER_FILE = 'cluster.yaml';
 
-interface Round {
+/** Commands on the cluster that apply has just made. */
+interface Afterwards {
+  readonly verifySeconds: number;
+  readonly planSeconds: number;
+  readonly applyWithoutChangeSeconds: number;
+}
+
+interface Round extends Afterwards {
   readonly floorSeconds: number;
   readonly applySeconds: number;
   readonly applyMemoryMb: number;
@@ -39,7 +46,7 @@ export async function measureFloor(): Promise<object> {
         applyMemoryMb = memoryMb;
         return seconds;
       });
-      rounds.push({ floorSeconds, applySeconds, applyMemoryMb });
+      rounds.push({ floorSeconds, applySeconds, applyMemoryMb, ...(await afterwards(join(directory, `${round}-apply`, CLUSTER_FILE))) });
       console.log(`round ${round + 1}: floor ${floorSeconds} s, apply ${applySeconds} s, memory of apply's processes ${applyMemoryMb} MB`);
     }
     const floorMedian = middle(rounds.map(({ floorSeconds }) => floorSeconds));
@@ -49,6 +56,11 @@ export async function measureFloor(): Promise<object> {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+async function afterwards(clusterFile: string): Promise<Afterwards> {
+  const timed = async (...words: readonly string[]): Promise<number> => round1(await runTimed(TOOL, [...words, '-f', clusterFile]).seconds);
+  return { verifySeconds: await timed('verify'), planSeconds: await timed('plan'), applyWithoutChangeSeconds: await timed('apply', '--yes') };
 }
 
 /** The seconds that `bench/floor.sh` takes for three control planes and these workers. */
