@@ -8,13 +8,14 @@ const BASE64_ALIGNMENTS = [0, 1, 2] as const;
 
 /** Replaces secrets in texts for people and for the journal. */
 export class Redactor {
-  readonly #needles = new Set<string>();
+  /** The longest first. A secret inside another one would otherwise leave the rest of that one. */
+  #needles: readonly string[] = [];
 
-  /** Redacts the value, its random-looking parts and its base64 forms from now on. */
+  /** Redacts the value, its random-looking parts, and its escaped and base64 forms from now on. */
   add(bytes: Uint8Array): void {
     const text = Buffer.from(bytes).toString('utf8');
-    const needles = [text.trim(), ...randomParts(text), ...base64Forms(bytes), ...base64Forms(Buffer.from(text.trim()))];
-    for (const needle of needles) if (needle.length >= SHORTEST_SECRET) this.#needles.add(needle);
+    const needles = [text.trim(), ...escapedForms(text.trim()), ...randomParts(text), ...base64Forms(bytes), ...base64Forms(Buffer.from(text.trim()))];
+    this.#needles = [...new Set([...this.#needles, ...needles])].filter(({ length }) => length >= SHORTEST_SECRET).sort((a, b) => b.length - a.length);
   }
 
   redact(text: string): string {
@@ -22,6 +23,13 @@ export class Redactor {
     for (const needle of this.#needles) result = result.replaceAll(needle, REDACTED);
     return result;
   }
+}
+
+/** The text as programs write it into JSON and URLs. Go's JSON also escapes the characters of HTML. */
+function escapedForms(text: string): readonly string[] {
+  const json = JSON.stringify(text).slice(1, -1);
+  const ofGo = json.replaceAll(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+  return [json, ofGo, encodeURIComponent(text), new URLSearchParams([['', text]]).toString().slice(1)];
 }
 
 function randomParts(text: string): readonly string[] {

@@ -5,6 +5,6 @@ import type { AddonInputs } from './addon-inputs.ts';
 /** Removes the secret values of an add-on from a text. Errors of Helm and of the API server may quote them. */
 export function redactorOf({ secrets }: Pick<AddonInputs, 'secrets'>): (text: string) => string {
   const redactor = new Redactor();
-  for (const { value } of secrets) for (const form of [value, JSON.stringify(value).slice(1, -1), dottedPath([value])]) redactor.add(Buffer.from(form));
+  for (const { value } of secrets) for (const form of [value, dottedPath([value])]) redactor.add(Buffer.from(form));
   return (text) => redactor.redact(text);
 }
