@@ -1,3 +1,4 @@
+import { shownText } from '../../facts/audit/credentials.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { Reading } from '../../plan/fact.ts';
@@ -76,7 +77,7 @@ function hiddenProgress(action: FileAction, { isAsWanted }: HiddenWas, reading: 
 export const fileKind: Kind<FileAction> = {
   words: ({ path, was }) => `write ${path}${'link' in was ? ` in place of the link to ${was.link}` : ''}`,
   details: ({ path, mode, owner, content, was, replaces }) => ({
-    file: { path, mode, owner, content, ...(replaces !== undefined && { before: replaces }), ...('text' in was && was.text !== undefined && { before: was.text }) },
+    file: { path, mode, owner, content, ...(replaces !== undefined && { before: replaces }), ...('text' in was && was.text !== undefined && { before: shownText(was.text) }) },
     ...(textDigest(content) === undefined && { knownAfter: 'holds values that exist only during the run' }),
   }),
   probes: ({ path, isPrivate, was }) => [{ probe: 'file', path, text: isPrivate !== true && !('hidden' in was) }],

@@ -17,6 +17,7 @@ it.each<readonly [what: string, text: string]>([
   ['a password among extra arguments', 'extraArgs:\n- name: oidc-client-secret\n  value: hunter2\n'],
   ['a password as a flag', 'command:\n- kube-apiserver\n- --oidc-client-secret=hunter2\n'],
   ['a header', 'staticPodURLHeader:\n  Authorization: [Bearer aGVsbG8]\n'],
+  ['a header of any name', 'staticPodURLHeader:\n  X-Own: [hunter2]\n'],
   ['a password in a second document', 'a: 1\n---\npassword: hunter2\n'],
   ['what may be one in a text that cannot be read', 'a: [b\npassword: hunter2\n'],
   ['a variable', 'env:\n- name: ETCD_ROOT_PASSWORD\n  value: hunter2\n'],
@@ -27,6 +28,7 @@ it.each<readonly [what: string, text: string]>([
   ['a path to tokens', 'command:\n- --token-auth-file=/etc/kubernetes/tokens.csv\n'],
   ['a switch', 'command:\n- --enable-bootstrap-token-auth=true\nautomountToken: false\n'],
   ['an authority', `certificate-authority-data: ${Buffer.from('-----BEGIN CERTIFICATE-----\nMIIB\n').toString('base64')}\n`],
+  ['no headers', 'staticPodURLHeader: {}\n'],
   ['an empty field', 'token: ""\npassword:\n'],
 ])('passes over %s', (_, text) => expect(holdsCredential(text)).toBe(false));
 

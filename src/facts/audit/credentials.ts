@@ -1,3 +1,4 @@
+import { withoutSecrets } from '../diagnosis/plain-line.ts';
 import { withoutCredentials } from '../machine/proxy-variables.ts';
 import { yamlLeaves } from '../machine/yaml-leaves.ts';
 import type { YamlLeaf } from '../machine/yaml-leaves.ts';
@@ -29,13 +30,19 @@ export function shownValue({ path, value }: Pick<YamlLeaf, 'path' | 'value'>): s
   return isCredential(shown) || namesCredential({ path, value: shown }, new Map()) ? NOT_SHOWN : shown;
 }
 
+/** A text of any format in a form that may be shown. Names alone do not count, because scripts have variables such as `secret`. */
+export function shownText(text: string): string {
+  return isCredential(text) ? withoutSecrets(text) : text;
+}
+
 function isCredential(text: string): boolean {
   if (withoutCredentials(text) !== text || SECRET_VALUE.test(text)) return true;
   return [...text.matchAll(PEM_IN_BASE64)].some(([encoded]) => SECRET_VALUE.test(Buffer.from(encoded, 'base64').toString('latin1')));
 }
 
-/** Checks the key, the `name` next to the value in a list of names and values, and the flag. */
+/** Checks the key, the `name` next to the value in a list of names and values, and the flag. Any header of the kubelet may be a login. */
 function namesCredential({ path, value }: Pick<YamlLeaf, 'path' | 'value'>, values: ReadonlyMap<string, string>): boolean {
+  if (path.includes('staticPodURLHeader.')) return true;
   const [, flag, given] = /^--?([\w-]+)=(.+)$/.exec(value) ?? [];
   if (flag !== undefined && given !== undefined && isSecret(flag, given)) return true;
   const beside = path.endsWith('.value') ? values.get(path.replace(/value$/, 'name')) : undefined;

@@ -11,6 +11,7 @@ const SECRETS: readonly RegExp[] = [
   /()\bAGE-SECRET-KEY-\w+/g,
   /([?&](?:X-Amz-(?:Signature|Credential)|sig(?:nature)?)=)[^\s&"']+/gi,
   /(\b(?:Bearer|Basic)\s+)[\w.~+/=-]{8,}/gi,
+  /(:\/\/)[^\s/"]+(?=@(?!sha256:))/g,
   /(\/\/)[^\s/@":]+:[^\s/@"]+(?=@)/g,
   /((?:password|passwd|secret|token|\bauth|(?:api|access|certificate|private)[-_]?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\,;&]{6,}/gi,
 ];
