@@ -7,6 +7,10 @@ import { stringify } from 'yaml';
 import { diagnosisSchema } from '../../contract/diagnosis.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { evidenceScript } from '../../facts/diagnosis/evidence-script.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { ETCD_SNAPSHOTS_UNIT } from '../../planners/files/etcd-snapshots.ts';
+import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
+import { SNAPSHOT_UPLOADS_UNIT } from '../../planners/files/snapshot-uploads.ts';
 import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
@@ -81,6 +85,24 @@ it.each([
 });
 
 it.each([
+  ['all files are there', ''],
+  ['another file is missing', ', auditPolicy: missing.yaml'],
+])("removes a webhook's URL and the token in a file of its own, if %s", async (_case, more) => {
+  const server = 'https://hooks.example.com/audit/plain-words';
+  const parts = {
+    clusters: [{ name: 'a', cluster: { server } }],
+    users: [{ name: 'a', user: { tokenFile: 'word' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+  };
+  writeFileSync(join(folder, 'hook.conf'), stringify({ apiVersion: 'v1', kind: 'Config', ...parts, 'current-context': 'a' }));
+  writeFileSync(join(folder, 'word'), 'open-sesame\n');
+  writeFileSync(join(folder, 'cluster.yaml'), `${FILE}  controlPlane: { files: { auditWebhook: hook.conf${more} } }\n`);
+  const { path } = await diagnose(await request(`${server} rejects open-sesame\n`));
+  const texts = execFileSync('tar', ['-xzOf', path], { encoding: 'utf8' });
+  expect(/[^\n]* rejects .*/.exec(texts)?.[0]).toBe('[redacted] rejects [redacted]');
+});
+
+it.each([
   [{ nodes: ['w-9'] }, 'has no such node'],
   [{ out: 'cluster.yaml' }, 'already exists'],
   [{ out: 'missing/report.tar.gz' }, 'does not exist'],
@@ -88,6 +110,10 @@ it.each([
   const onProgress = vi.fn<(line: string) => void>();
   await expect(diagnose({ ...(await request()), nodes, out: join(folder, out), onProgress })).rejects.toThrow(words);
   expect(onProgress).not.toHaveBeenCalled();
+});
+
+it.each([VIRTUAL_ADDRESS_UNIT, ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT, KUBELET_APPROVER_UNIT])('asks control planes for the log of %s', (unit) => {
+  expect(evidenceScript(true)).toContain(`-u ${unit}`);
 });
 
 it('takes the control planes and 20 workers of a large cluster, the troubled ones first', () => {

@@ -15,7 +15,6 @@ import { count } from '../../util/count.ts';
 import { withVisibleCharacters } from '../../util/hidden-characters.ts';
 import { lookForLock } from '../artifacts/artifact-lock.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { secretSources } from '../files/cluster-file.ts';
 import { notWritten } from '../files/not-written.ts';
 import { writeWhole } from '../files/write-whole.ts';
 import { toAppError } from '../flow/to-app-error.ts';
@@ -23,9 +22,9 @@ import { listCertificates } from '../inspect/list-certificates.ts';
 import { clusterStatus } from '../inspect/status.ts';
 import { verifyCluster } from '../inspect/verify.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
-import { readableSecrets } from '../run/operator-secrets.ts';
 import { journalDirectory, lastJournal } from '../run/run-journal.ts';
 import { chooseNodes } from './choose-nodes.ts';
+import { knownSecrets } from './known-secrets.ts';
 import { Scrubber } from './scrubber.ts';
 
 const NODE_TIMEOUT_MS = 60_000;
@@ -62,7 +61,7 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   const name = `diagnose-${cluster.wide.name}-${time.replaceAll(/:|\.\d+/g, '')}`;
   const path = request.out ?? `${name}.tar.gz`;
   await checkRequest(request, path);
-  const scrubber = new Scrubber([...readableSecrets(secretSources(cluster)), ...webhookSecrets(cluster)]);
+  const scrubber = new Scrubber(await knownSecrets(loaded, signal));
   const missing: Missing[] = [];
   const attempt: Attempt = (about, work) =>
     work().catch((error: unknown) => {
@@ -120,10 +119,4 @@ async function archiveOf(folder: string, files: readonly TextFile[]): Promise<Bu
     .filter(([, text]) => text !== '')
     .map(([path, text]) => ({ kind: 'file', path: `${folder}/${path}`, mode: PRIVATE, content: bytesContent(Buffer.from(withVisibleCharacters(text))) }) as const);
   return promisify(gzip)(await buffer(tarContent(entries).read()));
-}
-
-/** API servers log the URL of a webhook that fails, and it may be the only secret of that webhook. */
-function webhookSecrets({ fileSources }: DiagnoseRequest['loaded']['cluster']): readonly string[] {
-  const texts = typeof fileSources === 'object' ? [...fileSources.secrets.values()] : [];
-  return texts.flatMap((text) => [...text.matchAll(/\b(?:server|token|password)"?:\s*["']?([^\s"',}]{8,})/g)].flatMap(([, value]) => value ?? []));
 }

@@ -26,6 +26,7 @@ describe('in logs', () => {
     `redis://:${SECRET}@cache`,
     `https://${SECRET}@git.example`,
     `kubeadm join --certificate-key=${SECRET}`,
+    `kubeadm join --certificate-key ${SECRET}`,
     `GET /o?X-Amz-Signature=${SECRET}&x=1`,
     `client-key-data: LS0tLS1CRUdJTi${SECRET}`,
     `-----BEGIN RSA PRIVATE KEY-----\nabc\n${SECRET}\n-----END RSA PRIVATE KEY-----`,
@@ -80,6 +81,10 @@ charts:
         - values: { anything: "[redacted]", enabled: true }
       "
     `);
+  });
+
+  it('removes the value of a flag that is the next word of the command', () => {
+    expect(scrubber.yaml(`args: [--client-secret, ${SECRET}, --client-cert-auth, --v, "2"]`)).toBe('args: [ --client-secret, "[redacted]", --client-cert-auth, --v, "2" ]\n');
   });
 
   it('leaves out a text that it cannot read', () => {

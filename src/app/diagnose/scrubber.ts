@@ -1,4 +1,4 @@
-import { isAlias, isMap, isPair, isScalar, parseDocument, visit } from 'yaml';
+import { isAlias, isMap, isPair, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import type { Node, Pair } from 'yaml';
 import { Redactor } from '../../engine/redact.ts';
 import { withoutSecrets } from '../../facts/diagnosis/plain-line.ts';
@@ -16,9 +16,8 @@ const PASSWORD = 'passw(?:or)?d|passphrase|secret[-_]?key';
 const WHOLE_VALUES: readonly RegExp[] = [
   new RegExp(String.raw`((?:${PASSWORD}|secret|token)\\?["']? *[=:] *(\\?["']))(?:(?!\2)(?:\\.|[^\\\n])){1,${LONGEST_WORD}}`, 'gi'),
   new RegExp(String.raw`((?:${PASSWORD})=)(?!\\?["'])\S+`, 'gi'),
-  new RegExp(String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token) +)(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`, 'gi'),
+  new RegExp(String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token|(?:api|access|certificate)-key) +)(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`, 'gi'),
   /(\bauth_pass +)\S+/g,
-  /(:\/\/)[^\s/"]+(?=@)/g,
 ];
 
 /** Removes secrets from everything that enters a bug report: the ones that it was given, and all that look like one. */
@@ -51,7 +50,7 @@ export class Scrubber {
       if (isAlias(node) && isSecretPlace(path)) redactAll(node.resolve(document));
       if (!isScalar(node) || key === 'key') return;
       const before = String(node.value);
-      const after = isSecretPlace(path) && !SWITCH.test(before) ? REDACTED : this.text(withoutSecretFlag(before));
+      const after = (isSecretPlace(path) || followsSecretFlag(path.at(-1), key)) && !SWITCH.test(before) ? REDACTED : this.text(withoutSecretFlag(before));
       if (after !== before) node.value = after;
     });
     return document.toString({ lineWidth: 0, verifyAliasOrder: false });
@@ -75,6 +74,13 @@ function isSecretPlace(path: readonly unknown[]): boolean {
   const holder = path.at(-2);
   const neighbour = names.at(-1) === 'value' && isMap(holder) ? [String(holder.get('name'))] : [];
   return [...names, ...neighbour].some((name) => FREE_FORM.has(name) || SECRET_NAME.test(name));
+}
+
+/** In a command, the value of a flag may be the next word. */
+function followsSecretFlag(list: unknown, index: unknown): boolean {
+  if (!isSeq(list) || typeof index !== 'number') return false;
+  const flag = String(list.get(index - 1));
+  return /^--[\w-]+$/.test(flag) && SECRET_NAME.test(flag) && !String(list.get(index)).startsWith('-');
 }
 
 function withoutSecretFlag(word: string): string {

@@ -48,7 +48,11 @@ const OF_EVERY_NODE: readonly Evidence[] = [
 /** Tables only. Whole objects would contain the environment of pods. */
 const ask = (...words: readonly string[]): string => `[ -f ${ADMIN_CONF} ] || exit 0\n${OWN_API_SERVER}\n${kubectl(timeFlag('--request-timeout', 8), ...words)}`;
 
+/** Each has the unit `kubewright-NAME.service`. A pattern would also match the units in which steps run. */
+const OWN_SERVICES = ['virtual-address', 'etcd-snapshots', 'snapshot-uploads', 'kubelet-approver'];
+
 const OF_CONTROL_PLANES: readonly Evidence[] = [
+  ...OWN_SERVICES.map((name) => ({ file: `logs/${name}.log`, shell: unitLog(`kubewright-${name}.service`) })),
   ...CONTROL_PLANE_COMPONENTS.flatMap((name) => [
     { file: `manifests/${name}.yaml`, shell: ifThere(manifestPath(name)) },
     { file: `logs/${name}.log`, shell: podLogs([`kube-system_${name}-*`], LOG_LINES / 2) },
