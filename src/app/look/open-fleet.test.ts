@@ -33,3 +33,12 @@ it('reaches a machine that an edit takes out of the file with its own SSH settin
     { name: 'w-2', address: '10.0.0.22', user: 'root' },
   ]);
 });
+
+it('keeps one connection to a former machine, however often a command looks at it', async () => {
+  const { signal } = new AbortController();
+  const { cluster } = await readClusterFile('-', signal, { text: FILE });
+  await using open = openFleet(cluster, { signal });
+  const [first, again, moved] = ['10.0.0.22', '10.0.0.22', '10.0.0.23'].flatMap((address) => [...open.reach([{ name: 'w-2', address }]).values()]);
+  expect(again).toBe(first);
+  expect(moved?.target.address).toBe('10.0.0.23');
+});

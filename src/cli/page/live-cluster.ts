@@ -31,7 +31,11 @@ export async function openLiveCluster(context: CliContext, { file, ...sudo }: Fi
   const first = await readClusterFile(file, signal, { isDialled: true });
   const sudoPassword = await sudoPasswordFor(() => usersOf(first.cluster), sudo, context);
   const { openFleet } = await verbs.openFleet();
-  const generationOf = (loaded: LoadedCluster): Generation => ({ loaded, open: openFleet(loaded.cluster, { signal, onlyLooks: true, sudoPassword }), users: 0 });
+  const generationOf = (loaded: LoadedCluster, former?: Generation): Generation => ({
+    loaded,
+    open: openFleet(loaded.cluster, { signal, onlyLooks: true, sudoPassword, sudoTrials: former?.open.sudoTrials }),
+    users: 0,
+  });
   const kept = (await isRegularFile(first.path)) ? {} : { text: first.text };
   let current = generationOf(first);
   const closeIfUnused = async (generation: Generation): Promise<void> => {
@@ -42,7 +46,7 @@ export async function openLiveCluster(context: CliContext, { file, ...sudo }: Fi
     use: async (work, options) => {
       const loaded = await readClusterFile(file, signal, { isDialled: true, ...options, ...kept });
       const former = current;
-      if (loaded.text !== former.loaded.text) current = generationOf(loaded);
+      if (loaded.text !== former.loaded.text) current = generationOf(loaded, former);
       const used = current;
       used.users += 1;
       try {
