@@ -1,5 +1,5 @@
 import { AppError } from '../errors/app-error.ts';
-import type { ApplyOptions, Cluster, Options } from './api.ts';
+import type { ApplyOptions, AuditHosts, Cluster, DefineOptions, Options } from './api.ts';
 
 type Form = readonly [words: string, fits: (value: unknown) => boolean];
 
@@ -27,7 +27,27 @@ const FORMS: Readonly<Record<keyof ApplyOptions, Form>> = {
 
 /** Not every program has types. With an ignored option, such as `dryRun` or a misspelled `confirm`, `apply` would change machines. Throws `usage`. */
 export function checkOptions(options: Options): void {
-  const forms = new Map(Object.entries(FORMS));
+  checkFields(options, FORMS);
+}
+
+/** Without its path, a cluster has no lock. Throws `usage`. */
+export function checkDefineOptions(options: DefineOptions): void {
+  checkFields(options, { path: TEXT });
+}
+
+/** ssh would otherwise dial a host with the name `undefined`, or trust other host keys than the program has named. Throws `usage`. */
+export function checkAuditHosts(target: Partial<AuditHosts>): void {
+  checkFields(target, { hosts: ['a list', Array.isArray], identityFile: TEXT, knownHostsFile: TEXT });
+  const { hosts = [] } = target;
+  if (hosts.length === 0) throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
+  for (const host of hosts) {
+    if (!isObject(host) || !isText(host.address)) throw new AppError('usage', 'an entry of hosts has no address', { hint: "write { address: 'ADDRESS' }" });
+    checkFields(host, { address: TEXT, user: TEXT });
+  }
+}
+
+function checkFields(options: object, known: Readonly<Record<string, Form>>): void {
+  const forms = new Map(Object.entries(known));
   const hint = `use only the options ${[...forms.keys()].join(', ')}`;
   if (!isObject(options)) throw new AppError('usage', 'the options must be an object', { hint });
   for (const [name, value] of Object.entries(options)) {

@@ -6,7 +6,7 @@ import type { Verbs } from '../app/verbs.ts';
 import type { Cluster, ClusterDefinition, DefineOptions } from './api.ts';
 import type { Call } from './call.ts';
 import { call } from './call.ts';
-import { checkedCluster } from './check-arguments.ts';
+import { checkDefineOptions, checkedCluster } from './check-arguments.ts';
 
 /** As for standard input: relative paths start at the working directory, and there is no lock. */
 const NO_PATH = '-';
@@ -15,8 +15,10 @@ export function readCluster(verbs: Verbs, path: string): Promise<Cluster> {
   return call({}, async ({ signal }) => clusterOf(await (await verbs.clusterFile()).readClusterFile(resolve(path), signal)));
 }
 
-export function defineCluster(verbs: Verbs, definition: ClusterDefinition, { path }: DefineOptions = {}): Promise<Cluster> {
+export function defineCluster(verbs: Verbs, definition: ClusterDefinition, options: DefineOptions = {}): Promise<Cluster> {
   return call({}, async ({ signal }) => {
+    checkDefineOptions(options);
+    const { path } = options;
     const text = stringify(definition, { aliasDuplicateObjects: false, lineWidth: 0 });
     return clusterOf(await (await verbs.clusterFile()).readClusterFile(path === undefined ? NO_PATH : resolve(path), signal, { text }));
   });

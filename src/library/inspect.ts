@@ -3,11 +3,10 @@ import { parseAuditHost } from '../app/audit/parse-audit-host.ts';
 import { checkAccessFiles } from '../app/audit/check-access.ts';
 import type { OpenAudit } from '../app/audit/open-audit.ts';
 import type { Verbs } from '../app/verbs.ts';
-import { AppError } from '../errors/app-error.ts';
 import type { AuditHosts, Cluster, Options, Report, Status } from './api.ts';
 import type { Call } from './call.ts';
 import { call } from './call.ts';
-import { checkedCluster } from './check-arguments.ts';
+import { checkAuditHosts, checkedCluster } from './check-arguments.ts';
 import { openCluster } from './clusters.ts';
 
 export function status(verbs: Verbs, cluster: Cluster, options: Options = {}): Promise<Status> {
@@ -33,8 +32,9 @@ export function audit(verbs: Verbs, target: Cluster | AuditHosts, options: Optio
 
 const hasHosts = (target: unknown): target is AuditHosts => typeof target === 'object' && target !== null && 'hosts' in target;
 
-async function openHosts(verbs: Verbs, { hosts, identityFile, knownHostsFile }: AuditHosts, { hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
-  if (hosts.length === 0) throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
+async function openHosts(verbs: Verbs, target: AuditHosts, { hardSignal, sudoPassword }: Call): Promise<OpenAudit> {
+  checkAuditHosts(target);
+  const { hosts, identityFile, knownHostsFile } = target;
   const named = hosts.map(({ user = 'root', address }) => parseAuditHost(`${user}@${address}`));
   const access = { ...(identityFile !== undefined && { identityFile: resolve(identityFile) }), ...(knownHostsFile !== undefined && { knownHostsFile: resolve(knownHostsFile) }) };
   checkAccessFiles(access);

@@ -158,3 +158,17 @@ it('verify checks all machines of the cluster', async () => {
 it.each([[[]], [[{ address: '-oProxyCommand=true' }]]])('audit rejects the hosts %j before it connects', async (hosts) => {
   await expect(audit(on(deployed), { hosts })).rejects.toMatchObject({ code: 'usage' });
 });
+
+it.each([
+  { hosts: ['10.0.0.11'] },
+  { hosts: [{ host: '10.0.0.11' }] },
+  { hosts: '10.0.0.11' },
+  { hosts: [{ address: '10.0.0.11', port: 2200 }] },
+  { hosts: [{ address: '10.0.0.11' }], knownHosts: 'keys' },
+])('audit rejects %j from a program without types', async (target) => {
+  await expect(audit({} as Verbs, target as never)).rejects.toMatchObject({ code: 'usage' });
+});
+
+it.each(['prod/cluster.yaml', { file: 'prod/cluster.yaml' }])('defineCluster rejects %j, which would leave the cluster without its lock', async (options) => {
+  await expect(defineCluster(realVerbs, definitionOf(controlPlane), options as never)).rejects.toMatchObject({ code: 'usage' });
+});
