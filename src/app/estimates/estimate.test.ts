@@ -28,6 +28,11 @@ describe('the history', () => {
     expect({ ms: usualMs(step('web/join')), runs }).toEqual({ ms: 20, runs: 3 });
   });
 
+  it.each(['a', 'work', 'worker'])('knows the steps of a node whose name %s is also in other words', (name) => {
+    const join = (node: string): PlanStepJson => step(`${node}/join`, [], { title: 'join as a worker' });
+    expect(stepHistoryOf([ran(join('w-1'), 10)]).usualMs(join(name))).toBe(10);
+  });
+
   it('prefers steps with the same actions, whatever their versions', () => {
     const { usualMs } = stepHistoryOf(
       [1, 2].map(() => ran(step('w-1/prepare', [], doing('install kubelet 1.36.3', 'write a')), 60_000)).concat([ran(step('w-1/prepare', [], doing('write a')), 500)]),

@@ -80,7 +80,8 @@ function samplesOf(events: readonly RunEvent[]): readonly Sample[] {
 /** The same actions first, then the same purpose. Names of nodes and numbers do not count, so that `w-1` predicts `w-9`, and one upgrade the next. */
 function keysOf({ id, title, actions }: Work): readonly string[] {
   const [owner = '', ...kind] = id.split('/');
-  const general = (text: string): string => text.replaceAll(owner, '').replaceAll(/\d+/g, '');
-  const purpose = general(`${kind.join('/')}\n${title}`);
-  return [`${purpose}\n${general(actions.join('\n'))}`, purpose];
+  const purpose = `${kind.join('/')}\n${title}`;
+  // A name may also be a usual word or part of one, as `worker` is. Then only the unchanged text is like that of other nodes.
+  const forms = [`${purpose}\n${actions.join('\n')}`, purpose].flatMap((text) => [text.replaceAll(owner, ''), text]);
+  return [...new Set(forms.map((text) => text.replaceAll(/\d+/g, '')))];
 }
