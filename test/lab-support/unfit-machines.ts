@@ -25,7 +25,8 @@ n=0; until ss -Hltn | grep -q :6443; do n=$((n + 1)); [ $n -lt 100 ] || exit 1; 
   oldDropIn: `mkdir -p /etc/systemd/system/kubelet.service.d && printf '[Service]\\nExecStart=\\nExecStart=/usr/bin/kubelet --address=127.0.0.1\\n' > /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf`,
   oldNetworkPlugin: `mkdir -p /etc/cni/net.d && echo '{"cniVersion":"0.3.1","name":"old","plugins":[{"type":"calico","ipam":{"type":"calico-ipam"}}]}' > /etc/cni/net.d/10-calico.conflist`,
   rejectedForwarding: 'iptables -A FORWARD -j REJECT --reject-with icmp-host-prohibited',
-  smallImageDisk: 'mkdir -p /var/lib/containerd && mount -t tmpfs -o size=300m tmpfs /var/lib/containerd && systemctl try-restart containerd',
+  /** Smaller than the compressed images, so that their import fails. */
+  smallImageDisk: 'mkdir -p /var/lib/containerd && mount -t tmpfs -o size=50m tmpfs /var/lib/containerd && systemctl try-restart containerd',
   resolverOfIPv6: `sed -i '1i nameserver 2001:db8::53' /etc/resolv.conf`,
   noDefaultRoute: 'ip route save default > /root/default-route && ip route delete default',
   oldRunc: `printf '#!/bin/sh\\nexit 1\\n' > /usr/local/sbin/runc && chmod 755 /usr/local/sbin/runc`,

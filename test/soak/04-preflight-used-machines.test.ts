@@ -21,7 +21,7 @@ const USED: readonly (readonly [node: string, fault: keyof typeof FAULTS, code: 
   ['cp-1', 'oldRunc', 'program-shadowed', '/usr/local/sbin/runc'],
   ['cp-2', 'maskedRuntime', 'unit-masked', '/etc/systemd/system/containerd.service is a link to /dev/null'],
   ['cp-2', 'oldDropIn', 'unit-overridden', 'ExecStart=/usr/bin/kubelet'],
-  ['cp-2', 'smallImageDisk', 'disk-full', '/var/lib/containerd has 300 MiB free'],
+  ['cp-2', 'smallImageDisk', 'disk-full', '/var/lib/containerd has 50 MiB free'],
   ['cp-3', 'oldKubeletFlags', 'kubelet-flags-left', 'this kubelet has no flag --container-runtime'],
   ['cp-3', 'resolverOfIPv6', 'resolver-unfit', 'nameserver 2001:db8::53'],
   ['cp-3', 'lateSysctl', 'sysctl-overridden', '/etc/sysctl.d/99-hardening.conf'],

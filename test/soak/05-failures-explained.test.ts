@@ -100,7 +100,7 @@ describe('what fails while a deployment is at work', () => {
       await Promise.all([inflict(machine('w-1'), 'kubeletPortTaken'), inflict(machine('w-2'), 'smallImageDisk'), inflict(machine('w-3'), 'oldKubeletFlags')]);
     });
     expect(messageOf(failures, 'port-taken')).toBe('port 10250 of w-1 is taken by perl (old-agent.service)');
-    expect(messageOf(failures, 'disk-full')).toMatch(/^the disk at \/var\/lib\/containerd of w-2 (?:is|was) full: .*300 MiB/);
+    expect(messageOf(failures, 'disk-full')).toMatch(/^the disk at \/var\/lib\/containerd of w-2 (?:is|was) full: .* 50 MiB/);
     expect(messageOf(failures, 'kubelet-flags')).toBe('the kubelet of w-3 does not start: it has no flag --container-runtime, which /etc/default/kubelet sets');
   });
 

@@ -22,6 +22,12 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     [],
     { disks: 'a 256000000 1 30720000 88% /\nb 2048 0 2048 0% /run\n', conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n' },
   ],
+  [
+    'disk-full',
+    'the kubelet of n takes no pods, because it reports DiskPressure, although each disk now has 22% free or more',
+    [],
+    { disks: 'a 1000000 1 220000 78% /\n', conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n' },
+  ],
   ['disk-full', 'a disk of n is full', ['mkdir: cannot create directory: No space left on device'], {}],
   [
     'disk-full',

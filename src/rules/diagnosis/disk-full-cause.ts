@@ -1,10 +1,12 @@
 import type { DiskRoom, TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
-import type { CauseRule } from './cause.ts';
+import type { CauseRule, Explanation } from './cause.ts';
 import { findWords } from './text-cause.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /** A disk counts as full if at most one part in this many is free. */
 const PART_LEFT = 20;
+/** The largest of the kubelet's default limits. */
+const KUBELET_PERCENT = 15;
 const FULL = /no space left on device|disk quota exceeded|not enough space/i;
 
 export const diskFullCause: CauseRule = {
@@ -22,7 +24,7 @@ export const diskFullCause: CauseRule = {
     // The disk may have free space again, while the logs still contain the error.
     if (own === undefined && pressure === undefined && !isShort(place, facts)) return undefined;
     return {
-      what: own === undefined && !isShort(place, facts) ? pressureWords(node, facts) : words(node, place, facts),
+      ...(own === undefined && !isShort(place, facts) ? explainPressure(node, facts) : { what: words(node, place, facts) }),
       seen: found === undefined ? [`DiskPressure: ${pressure?.message ?? ''}`] : evidence.output.includes(found.line) ? [] : [found.line],
     };
   },
@@ -46,11 +48,17 @@ function words(node: string, place: DiskRoom | undefined, { withoutInodes }: Tro
 }
 
 /** The kubelet's limits are percentages, so this names the disk with the smallest free part. */
-function pressureWords(node: string, { disks }: TroubleFacts): string {
+function explainPressure(node: string, { disks }: TroubleFacts): Explanation {
   const percentFree = ({ availableBytes, sizeBytes }: DiskRoom): number => (100 * availableBytes) / sizeBytes;
   const [disk] = disks.filter(({ sizeBytes }) => sizeBytes > 0).sort((a, b) => percentFree(a) - percentFree(b));
   const what = `the kubelet of ${node} takes no pods, because too little of a disk is free`;
-  return disk === undefined ? what : `${what}: ${disk.mountPoint} has ${mebibytes(disk.availableBytes)} of ${mebibytes(disk.sizeBytes)} (${Math.floor(percentFree(disk))}%)`;
+  if (disk === undefined) return { what };
+  const percent = Math.floor(percentFree(disk));
+  if (percent < KUBELET_PERCENT) return { what: `${what}: ${disk.mountPoint} has ${mebibytes(disk.availableBytes)} of ${mebibytes(disk.sizeBytes)} (${percent}%)` };
+  return {
+    what: `the kubelet of ${node} takes no pods, because it reports DiskPressure, although each disk now has ${percent}% free or more`,
+    remedy: 'a kubelet keeps this state for five minutes after space was freed: wait, then run the command again. If it stays, compare df and df -i with its eviction limits',
+  };
 }
 
 function isShort(place: DiskRoom | undefined, { withoutInodes }: Pick<TroubleFacts, 'withoutInodes'>): boolean {
