@@ -18,9 +18,9 @@ const MANIFESTS = '/etc/kubernetes/manifests';
 const SETTLED_WITHIN_MS = 180_000;
 /** Spread over the time that a backup takes. */
 const KILLED_AFTER_MS = [500, 1000, 1500, 2000, 3000, 4000];
-/** Files that have lost their name, but are still open, and any file that begins like a database of etcd elsewhere than in its own directory. */
+/** Files that have lost their name, but are still open, and any file that begins like a database of etcd elsewhere than in its own directory. containerd has one of that format. */
 const SNAPSHOTS_LEFT = `{ find /proc/[0-9]*/fd -lname '/var/lib/kubewright/* (deleted)' 2> /dev/null
-find /var/lib/kubewright /run /tmp /var/tmp /root -xdev -type f -size +15k -exec sh -c 'for f; do [ "$(od -An -tx4 -j16 -N4 "$f" | tr -d " ")" = ed0cdaed ] && echo "$f"; done' sh {} + ; } | head -n 5; :`;
+find /var/lib/kubewright /run /tmp /var/tmp /root -xdev -type f ! -path '/run/containerd/*.bolt/*' -size +15k -exec sh -c 'for f; do [ "$(od -An -tx4 -j16 -N4 "$f" | tr -d " ")" = ed0cdaed ] && echo "$f"; done' sh {} + ; } | head -n 5; :`;
 
 /** Backups while clients use the cluster, after kubewright was killed, and while no API server answers. */
 describe('a backup', () => {

@@ -90,7 +90,7 @@ export const machineCorruptions: readonly Corruption[] = [
     code: 'balancer-upstreams-stale',
     spoil: async (world) => editFile(world, 'w-1', PROXY, `s#^( *server) cp-1 .*#&\\n\\1 cp-9 ${addressOfNobody(world)}:6443#`),
   },
-  { wrong: 'an upstream missing', code: 'balancer-upstreams-stale', spoil: async (world) => editFile(world, 'w-1', PROXY, '/^ *server cp-1 /d') },
+  { wrong: 'an upstream missing', code: 'balancer-upstreams-stale', spoil: async (world) => editFile(world, 'w-1', PROXY, '/^ *server cp-1[ :]/d') },
   { wrong: 'a resolver file that is missing', code: 'kubelet-resolver-missing', spoil: async (world) => changeFile(world, 'w-1', '/etc/resolv.conf', 'rm /etc/resolv.conf') },
   {
     wrong: 'super-admin.conf left',
