@@ -8,8 +8,9 @@ import { isControlPlane } from '../lab-support/shared-cluster.ts';
 import { KILL_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
 
-const PROXY = 'kubewright-api-proxy.service';
-const PROXY_CONFIG = '/etc/kubewright/api-proxy.cfg';
+const KUBELET = 'kubelet.service';
+/** One step writes this file, and a later one restarts the kubelet. A kill cannot separate the actions of one step, because its script continues. */
+const UNIT_FILE = `/etc/systemd/system/${KUBELET}`;
 
 /** kubewright is killed while init runs, while a join runs, and between a changed file and its restart. All three happen to one cluster, from bare machines. */
 describe('the tool is killed', () => {
@@ -35,10 +36,10 @@ describe('the tool is killed', () => {
     const counts = await askEach(controlPlanes, (machine) => timesStarted(machine, of(machine)));
     return [...counts.values()].reduce((sum, count) => sum + count, 0);
   };
-  /** The inputs with which the proxy started, and its current file. */
-  const proxyInputs = async (machine: Machine): Promise<{ readonly started: string; readonly now: string }> => ({
-    started: (await read(machine, `sed -n 's|^${PROXY_CONFIG} ||p' /run/kubewright/inputs/${PROXY}`)).trim(),
-    now: (await read(machine, `sha256sum < ${PROXY_CONFIG} | cut -d' ' -f1`)).trim(),
+  /** The inputs with which the kubelet started, and its current file. */
+  const kubeletInputs = async (machine: Machine): Promise<{ readonly started: string; readonly now: string }> => ({
+    started: (await read(machine, `sed -n 's|^${UNIT_FILE} ||p' /run/kubewright/inputs/${KUBELET}`)).trim(),
+    now: (await read(machine, `sha256sum < ${UNIT_FILE} | cut -d' ' -f1`)).trim(),
   });
 
   it('while kubeadm init runs: init goes on', async () => {
@@ -71,16 +72,16 @@ describe('the tool is killed', () => {
 
   it('between a changed file and its restart: the next apply does not forget the restart', async () => {
     const worker = machines.find((machine) => !isControlPlane(machine))!;
-    await read(worker, `echo '# by hand' >> ${PROXY_CONFIG} && systemctl reload ${PROXY}`);
-    const byHand = await proxyInputs(worker);
+    await read(worker, `echo '# by hand' >> ${UNIT_FILE} && systemctl daemon-reload && systemctl restart ${KUBELET}`);
+    const byHand = await kubeletInputs(worker);
     expect(byHand.started).toBe(byHand.now);
     await killApplyAt(clusterFile, { line: (line) => line.includes(`"step":"${worker.name}/prepare"`) && line.includes('"type":"action.finished"') });
-    const between = await proxyInputs(worker);
+    const between = await kubeletInputs(worker);
     expect(between.now).not.toBe(byHand.now);
     expect(between.started).toBe(byHand.now);
     const again = await kubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
     expect(again.exitCode, again.stderr).toBe(0);
-    const after = await proxyInputs(worker);
+    const after = await kubeletInputs(worker);
     expect(after).toEqual({ started: between.now, now: between.now });
     expect((await kubewright(['plan', '-f', clusterFile, '--exit-code'])).exitCode).toBe(0);
   });
