@@ -44,6 +44,8 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
   const servers: { close(): void }[] = [];
   let operator: OperatorKubectl;
   let pods: ReadonlyMap<string, string>;
+  /** By pod. The start of the saved lab has restarted all containers. */
+  let restartsBefore: ReadonlyMap<string, number>;
 
   beforeAll(async () => {
     machines = await startSavedCluster(clusterFile);
@@ -52,6 +54,7 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     const kubeconfig = join(directory, 'admin.conf');
     await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
     operator = { program: await cachedKubectl(), kubeconfig };
+    restartsBefore = new Map((await podsOf(operator)).map(({ name, restarts }) => [name, restarts]));
     pods = await startProbePods(operator);
   });
 
@@ -82,7 +85,7 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     const verified = await kubewright(['verify', '-f', clusterFile]);
     expect(verified.exitCode, `${verified.stdout}\n${verified.stderr}`).toBe(0);
     expect((await audited(['-f', clusterFile])).codes).toEqual([]);
-    const restarted = (await podsOf(operator)).filter(({ restarts }) => restarts > 0);
+    const restarted = (await podsOf(operator)).filter(({ name, restarts }) => restarts !== (restartsBefore.get(name) ?? 0));
     expect(restarted).toEqual([]);
   };
 
