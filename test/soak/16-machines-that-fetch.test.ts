@@ -6,6 +6,7 @@ import { gatewayOf } from '../../src/lab/lab-addresses.ts';
 import { audited } from '../lab-support/audit.ts';
 import { kubewright } from '../lab-support/kubewright.ts';
 import type { Ended } from '../lab-support/kubewright.ts';
+import { askEach, read } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { PULL_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
 import type { Machine } from '../lab-support/test-lab.ts';
@@ -15,6 +16,8 @@ import type { UpstreamMirror } from '../lab-support/upstream-mirror.ts';
 /** A program or an image of a control plane has tens of megabytes. Everything else that is sent to a machine has only a few. */
 const MOST_SENT_MB = 5;
 const SENT = /^(?:cp|w)-\d+ +\d+ +([\d.]+) ([kM])B/gm;
+/** The mirror redirects to a storage server that has the same address and rejects tokens. containerd drops its token only if the name of the host changes. */
+const REGISTRY = 'registry.example.internal';
 
 /**
  * Machines download programs and images themselves, from a mirror with upstream's layout. The workstation has a separate cache, so that it does not use files that
@@ -38,10 +41,12 @@ describe('machines that fetch', () => {
     const shelf = join(directory, 'mirror');
     mkdirSync(shelf);
     servers.push((mirror = await startMirror(release(defaultVersion), gatewayOf(PULL_LAB.subnet), shelf)));
-    const at = (host: string): object => ({ mirrors: [`${mirror.url}/${host}/v2`] });
-    const registries = { 'registry.k8s.io': at('registry.k8s.io'), 'ghcr.io': at('ghcr.io') };
+    const { hostname, port } = new URL(mirror.url);
+    await askEach(machines, (machine) => read(machine, `echo '${hostname} ${REGISTRY}' >> /etc/hosts`));
+    const at = (host: string): object => ({ mirrors: [`http://${REGISTRY}:${port}/${host}/v2`] });
+    const registries = { 'registry.k8s.io': at('registry.k8s.io'), 'ghcr.io': at('ghcr.io'), 'docker.io': at('docker.io') };
     await writeClusterFile(PULL_LAB.name, clusterFile, {}, { distribution: { mode: 'pull', mirror: mirror.url }, registries });
-    applied = await run('apply', '--yes', '--no-verify', '--source', 'upstream');
+    applied = await run('apply', '--yes', '--no-verify', '--stats', '--source', 'upstream');
   });
 
   afterAll(async () => {
