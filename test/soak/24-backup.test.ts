@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -54,10 +54,7 @@ describe('a backup', () => {
     for (const { path } of made) expect(await verify(path)).toMatchObject({ cluster: SAVED_LAB.name, unchecked: [] });
     expect(await left()).toEqual(machines.map(() => ''));
     for (const machine of machines) expect(await leaksOn(machine, secrets, since)).toEqual([]);
-    const files = [
-      ...readdirSync(backups).map((name) => join(backups, name)),
-      ...readdirSync(journalDirectory(SAVED_LAB.name)).map((name) => join(journalDirectory(SAVED_LAB.name), name)),
-    ];
+    const files = [backups, ...[journalDirectory(SAVED_LAB.name)].filter(existsSync)].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
     for (const file of files) expect(secrets.filter((secret) => readFileSync(file).includes(secret))).toEqual([]);
   });
 
