@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlanJson } from '../../src/contract/plan.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { reportOfClient, startClient } from '../lab-support/cluster-client.ts';
+import type { ClientReport } from '../lab-support/cluster-client.ts';
 import { kubewright, mustKubewright, startKubewright } from '../lab-support/kubewright.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { cachedKubectl, kubectl, kubectlJson, tryKubectl } from '../lab-support/operator-kubectl.ts';
@@ -69,6 +70,12 @@ describe('certs rotate-ca', () => {
     }
     return failed;
   };
+  const seen = new Map<string, ClientReport['failures'][number]>();
+  const keepFailures = async (): Promise<ClientReport['counts']> => {
+    const { counts, failures } = await reportOfClient(operator);
+    for (const failure of failures) seen.set(JSON.stringify(failure), failure);
+    return counts;
+  };
   const casOf = async (): Promise<readonly string[]> => [...new Set((await askEach(machines, (machine) => read(machine, `grep -c BEGIN ${CA}; sha256sum < ${CA}`))).values())];
 
   beforeAll(async () => {
@@ -88,7 +95,14 @@ describe('certs rotate-ca', () => {
 
   it('first lets every node trust both CAs, though the tool is killed while a control plane changes', async () => {
     await killAt('step.started', 'cp-2/trust-new-ca');
-    await finish('--prepare');
+    // This run replaces the client's pod, and its log with it. A reading may fail while the API server or the kubelet restarts.
+    let isPrepared = false;
+    const readClient = async (): Promise<true | undefined> => {
+      await keepFailures().catch(() => undefined);
+      return isPrepared || undefined;
+    };
+    await keepFailures();
+    await Promise.all([finish('--prepare').finally(() => (isPrepared = true)), pollUntil(readClient, { what: 'the first round', deadlineMs: 1_800_000, everyMs: 3000 })]);
     expect(await casOf()).toEqual([expect.stringMatching(/^2\n/)]);
     // From now on, one kubeconfig works until the end.
     before = operator;
@@ -111,8 +125,8 @@ describe('certs rotate-ca', () => {
   });
 
   it('lets no request for a name or an HTTP service fail', async () => {
-    const { counts, failures: all } = await reportOfClient(operator);
-    const failures = all.filter(({ atMs }) => atMs >= fromMs);
+    const counts = await keepFailures();
+    const failures = [...seen.values()].filter(({ atMs }) => atMs >= fromMs);
     const words = failures.map(({ kind, atMs, tookMs, error }) => `${kind} at ${new Date(atMs).toISOString()}, ${tookMs} ms: ${error}`);
     console.log(`${JSON.stringify(counts)}, ${failures.length} failures\n${words.slice(0, 40).join('\n')}`);
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(1000);
