@@ -63,6 +63,7 @@ it.each<readonly [planes: readonly SeenControlPlane[], dead: readonly string[], 
   [[holds('cp-1', '2.40'), silent('cp-2')], ['cp-1', 'cp-2'], '--dead names cp-1, but the machine answers', undefined],
   [[holds('cp-1', '2.40', [member('cp-1', true), member('cp-2')]), silent('cp-2')], ['cp-2'], 'never got a vote', undefined],
   [[holds('cp-1', '2.40'), silent('cp-2'), silent('cp-3')], ['cp-9'], '--dead names cp-9, which is no control plane', undefined],
+  [[holds('cp-1', '2.40', [member('cp-3'), member('cp-1'), member('cp-2')]), silent('cp-2'), silent('cp-3')], [], 'one of cp-2 and cp-3', ['cp-2', 'cp-3']],
   // The file lacks a member. It counts, and may come back too.
   [[holds('cp-1', '2.40', [member('cp-1'), member('old')])], [], 'It is enough to start old', ['old']],
 ])('%j with %j dead is not recovered: %s', (planes, dead, why, named) => {

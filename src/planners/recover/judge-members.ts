@@ -91,11 +91,17 @@ function moreRecent(a: Holder, b: Holder): number {
   return b.log.term - a.log.term || b.log.committed - a.log.committed || b.log.last - a.log.last;
 }
 
-/** All members with a vote. Those that never started have no name. If the survivor does not run, the control planes of the file. */
+/** All members with a vote, by name: etcd lists them by their IDs. Those that never started have no name. If the survivor does not run, the control planes of the file. */
 function votersOf({ etcd }: Holder, planes: readonly SeenControlPlane[]): { readonly names: readonly string[]; readonly count: number } {
   const voters = etcd.members.filter(({ isLearner }) => !isLearner);
   const listed = voters.length > 0 ? voters : planes;
-  return { names: listed.map(({ name }) => name).filter((name) => name !== ''), count: listed.length };
+  return {
+    names: listed
+      .map(({ name }) => name)
+      .filter((name) => name !== '')
+      .sort(),
+    count: listed.length,
+  };
 }
 
 interface Count {
