@@ -1,6 +1,6 @@
 // Writes docs/session.svg: a terminal while a cluster is created on lab machines. Needs Linux, root, and `script` of util-linux.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../src/process/run-program.ts';
 import type { Line } from './docs/final-screen.ts';
@@ -39,7 +39,7 @@ async function record(command: string, programs: Readonly<Record<string, string>
     cwd: directory,
     env: { TERM: 'xterm' },
   });
-  return finalScreen(stdout);
+  return finalScreen(stdout.replaceAll(`${homedir()}/`, '~/'));
 }
 
 function shortened(lines: readonly Line[]): readonly Line[] {
