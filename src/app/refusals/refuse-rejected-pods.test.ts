@@ -26,6 +26,7 @@ it('a plan that ends pods does not start while a webhook would reject their succ
 it.each([
   ['pod/kubewright-asks created (server dry run)'],
   ['admission webhook "x" does not support dry run'],
+  ['Error from server (Forbidden): pods "kubewright-asks" is forbidden: error looking up service account kube-system/default: serviceaccount "default" not found'],
   ['Unable to connect to the server: net/http: TLS handshake timeout'],
 ])('%s rejects nothing', (answer) => expect(ask([restart], answer)).resolves.toBeUndefined());
 
