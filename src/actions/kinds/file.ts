@@ -1,4 +1,4 @@
-import { shownText } from '../../facts/audit/credentials.ts';
+import { shownText } from '../../facts/machine/credentials.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { Reading } from '../../plan/fact.ts';

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { decodeText } from '../../util/decode-text.ts';
 import { systemWords } from '../../util/system-words.ts';

@@ -1,5 +1,5 @@
 import type { ChangeJson } from '../../contract/plan.ts';
-import { shownValue } from '../../facts/audit/credentials.ts';
+import { shownValue } from '../../facts/machine/credentials.ts';
 import type { Change } from '../../planners/changes/change.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 

@@ -3,7 +3,7 @@ import { fileAction } from '../../actions/kinds/file.ts';
 import { recordOn, recordProbe } from '../../facts/adoption/adoption-record.ts';
 import type { AdoptionRecord } from '../../facts/adoption/adoption-record.ts';
 import { CONVERTED_ENTRIES, adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { RESTART_DUE_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { clusterKey, fileKey, ledgerKey } from '../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';

@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { certificateKey, fileKey } from '../../facts/keys.ts';
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
 import { SERVING_WORK_DIR } from '../../actions/kinds/serving-names.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import type { Foreign } from '../../model/foreign.ts';
 import { apiServerAddress } from '../../rules/audit/evidence/machine.ts';
 import type { Machine } from '../../rules/audit/evidence/machine.ts';

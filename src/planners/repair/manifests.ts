@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { fileKey } from '../../facts/keys.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
 import type { ComponentName } from '../../facts/machine/programs.ts';
 import { componentOn, apiServerAddress } from '../../rules/audit/evidence/machine.ts';

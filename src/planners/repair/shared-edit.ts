@@ -2,7 +2,7 @@ import { configMapEntry, configMapEntryKey } from '../../actions/kinds/config-ma
 import { foreign } from '../../model/foreign.ts';
 import type { Foreign } from '../../model/foreign.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { passForeign } from '../../rules/audit/pass-foreign.ts';
 import type { SharedPlace } from '../../rules/repair.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';

@@ -1,6 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import { serverAt } from '../../facts/machine/addresses.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdVersionIn } from '../../facts/node-versions.ts';

@@ -1,5 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { clusterKey, fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';

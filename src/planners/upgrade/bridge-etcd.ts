@@ -1,4 +1,4 @@
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';

@@ -1,4 +1,4 @@
-import { holdsCredential } from '../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../facts/machine/credentials.ts';
 import { clusterScoped } from '../../model/cluster-scoped.ts';
 import type { Foreign } from '../../model/foreign.ts';
 import type { ClusterScoped } from '../../model/scope.ts';

@@ -1,5 +1,5 @@
 import { onNode } from '../../../facts/adoption/found-pod.ts';
-import { holdsCredential } from '../../../facts/audit/credentials.ts';
+import { holdsCredential } from '../../../facts/machine/credentials.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../../model/control-plane-components.ts';

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../../../facts/audit/cluster-view.ts';
 import type { YamlLeaf } from '../../../facts/machine/yaml-leaves.ts';
-import { shownValue } from '../../../facts/audit/credentials.ts';
+import { shownValue } from '../../../facts/machine/credentials.ts';
 import { yamlLeaves } from '../../../facts/machine/yaml-leaves.ts';
 import type { SharedPlace } from '../../repair.ts';
 

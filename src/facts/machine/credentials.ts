@@ -1,7 +1,7 @@
 import { withoutSecrets } from '../diagnosis/plain-line.ts';
-import { withoutCredentials } from '../machine/proxy-variables.ts';
-import { yamlLeaves } from '../machine/yaml-leaves.ts';
-import type { YamlLeaf } from '../machine/yaml-leaves.ts';
+import { withoutCredentials } from './proxy-variables.ts';
+import { yamlLeaves } from './yaml-leaves.ts';
+import type { YamlLeaf } from './yaml-leaves.ts';
 
 /** Names of fields with credentials. Names of fields with only the path of a credential end differently (`tlsPrivateKeyFile`). */
 const SECRET_NAME = /(^|[^a-z]|[a-z](?=[A-Z]))(token|passw(or)?d|passphrase|secret|(client|private|api|access|secret|encryption)[-_]?key([-_]?data)?)$/i;
