@@ -110,6 +110,8 @@ describe('ordinary damage', () => {
     expect(seconds).toBeLessThan(SOON_SECONDS);
     await until('cp-1', `${KUBECTL} get node w-2 -o jsonpath='{.status.conditions[?(@.type=="DiskPressure")].status}' | grep -q False`);
     await on('w-2', 'cp -p /root/config.yaml /var/lib/kubelet/config.yaml; systemctl restart kubelet');
+    // A kubelet that has not finished its start ends without containerd, which the next case stops.
+    await until('w-2', 'curl -fsS http://127.0.0.1:10248/healthz');
   });
 
   it('containerd stopped: verify names it, and apply starts it', async () => {

@@ -65,6 +65,11 @@ function withoutContainerd(): VerifyInput {
   return { ...broken.withPodView({ probePods: others, metrics }), snapshot: { hosts, cluster } };
 }
 
+function withoutKubelet(): VerifyInput {
+  const unit = { load: 'loaded', active: 'inactive', enabled: 'enabled', mainPid: 0 };
+  return withHost('w-1', ({ units }) => ({ units: { ...units, 'kubelet.service': unit }, processes: [] }));
+}
+
 /** The machine of a dead node was installed again. */
 function withBareMachine(): VerifyInput {
   const unit = { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 };
@@ -119,6 +124,7 @@ export const clusterCases: readonly BrokenCase[] = [
   ['a full disk', broken.withNode('w-1', { pressures: ['DiskPressure'] }), 'node-pressure', 'w-1', 'DiskPressure is True'],
   ['a cordoned node', broken.withNode('w-1', { isCordoned: true }), 'node-cordoned', 'w-1', 'unschedulable'],
   ['a bare machine under the name of a dead node', withBareMachine(), 'machine-bare', 'w-1', 'has stopped reporting'],
+  ['a kubelet that was stopped', withoutKubelet(), 'service-stopped', 'w-1', 'kubelet.service is inactive'],
   ['containerd that was stopped', withoutContainerd(), 'service-stopped', 'w-1', 'containerd.service is inactive, and disabled'],
   ['CoreDNS deleted, so that no name resolves anywhere', withoutCoreDns(), 'addon-missing', undefined, 'kube-system/Deployment/coredns is absent'],
   ['CoreDNS scaled against the file', withDns({ replicas: constant(5) }), 'dns-settings', undefined, 'spec.dns.replicas is 5'],

@@ -4,13 +4,18 @@ import { complainOf, judgeSeen } from '../rule.ts';
 import { flagsOf } from './evidence/component-flags.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
+import { stoppedServices } from './service-stopped.ts';
 import type { IdentityInput } from './verify-input.ts';
 import { ownAddressesOf } from './expected-cluster.ts';
 
-function judgeKubelet({ processes }: HostFacts, own: ExpectedNode): readonly Verdict[] {
+function judgeKubelet({ processes, units }: HostFacts, own: ExpectedNode): readonly Verdict[] {
   const [name, address] = [own.name, ownAddressesOf(own).join(',')];
   const kubelets = processes.filter((process) => process.name === 'kubelet');
-  if (kubelets.length === 0) return complainOf(['kubelet does not run'], { node: name });
+  if (kubelets.length === 0) {
+    // The rule `service-stopped` reports a unit that is down. The gate after a join does not look at units.
+    if (stoppedServices({ units }).includes('kubelet')) return [];
+    return complainOf(['kubelet does not run'], { node: name, title: `no kubelet shows the address of ${name}`, fix: 'on the node, journalctl -u kubelet shows why it ended' });
+  }
   // /etc/default/kubelet often repeats the flag, and the last one counts.
   const given = kubelets.map(({ args }) => flagsOf(args).get('node-ip')?.at(-1) ?? 'absent');
   return given.includes(address) ? [] : complainOf([`kubelet --node-ip is ${given.join(' and ')}, the node's own address is ${address}`], { node: name });
