@@ -3,7 +3,7 @@ import { parseConsent } from '../../app/consents/consent-words.ts';
 import { fileAliases, sourceFlag, verifyFlag } from '../flags/flags.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { carryOutFlags } from '../run/carry-out-command.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 import type { AdoptFlags } from './adopt.ts';
 
 export const adoptCommand = buildCommand<AdoptFlags, []>({

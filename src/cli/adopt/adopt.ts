@@ -22,7 +22,7 @@ import { fileWords, sourceFlagWords } from '../flags/flags.ts';
 import type { SourceFlag } from '../flags/flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOut } from '../run/carry-out.ts';
 import type { Wording } from '../run/carry-out.ts';
 import { invocationOf, refuseTakeOver } from '../run/invocation.ts';

@@ -1,4 +1,4 @@
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import type { CliContext } from '../context.ts';
 

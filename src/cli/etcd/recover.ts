@@ -5,7 +5,7 @@ import { KEPT_DIR } from '../../shell/remote-paths.ts';
 import type { CliContext } from '../context.ts';
 import type { DeadFlag } from '../flags/flags.ts';
 import { deadWords, fileWords } from '../flags/flags.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 
 export interface RecoverFlags extends CarryOutFlags, DeadFlag {

@@ -1,6 +1,6 @@
 import { buildRouteMap } from '@stricli/core';
 import { buildCommand } from '../help/build-command.ts';
-import { carryOutFlags } from '../run/carry-out-command.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 import type { RenewFlags } from './certs-renew.ts';
 import type { RotateCaFlags } from './certs-rotate-ca.ts';
 import type { RotateSaKeyFlags } from './certs-rotate-sa-key.ts';

@@ -3,7 +3,7 @@ import { renderPlan } from '../../render/plan.ts';
 import type { CliContext } from '../context.ts';
 import { fileWords } from '../flags/flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 
 export interface RenewFlags extends CarryOutFlags {

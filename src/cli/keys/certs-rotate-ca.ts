@@ -1,6 +1,6 @@
 import type { PlannedCaRotation } from '../../app/keys/plan-ca-rotation.ts';
 import type { Consent } from '../../app/consents/consents.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import type { CliContext } from '../context.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';

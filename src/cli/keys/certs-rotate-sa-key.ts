@@ -1,7 +1,7 @@
 import type { PlannedSaKeyRotation } from '../../app/keys/plan-sa-key-rotation.ts';
 import type { Consent } from '../../app/consents/consents.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import type { CliContext } from '../context.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';

@@ -1,7 +1,7 @@
 import { buildRouteMap } from '@stricli/core';
 import { buildCommand } from '../help/build-command.ts';
-import type { CarryOutFlags } from '../run/carry-out-command.ts';
-import { carryOutFlags } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 import type { CliContext } from '../context.ts';
 import { describeCommand } from '../help/describe.ts';
 import { fileAliases } from '../flags/flags.ts';

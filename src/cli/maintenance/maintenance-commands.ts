@@ -5,7 +5,7 @@ import { verifyFlag } from '../flags/flags.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { carryOutFlags } from '../run/carry-out-command.ts';
+import { carryOutFlags } from '../flags/carry-out-flags.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
 import type { ChoiceFlags, DrainFlags, RebootFlags, UpdateFlags } from './maintenance.ts';
 

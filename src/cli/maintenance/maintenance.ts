@@ -6,7 +6,8 @@ import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
 import { consentWords } from '../flags/allow-words.ts';
 import { fileWords } from '../flags/flags.ts';
-import type { CarryOutFlags, PlannedCommand } from '../run/carry-out-command.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
+import type { PlannedCommand } from '../run/carry-out-command.ts';
 import { carryOutCommand } from '../run/carry-out-command.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
 

@@ -6,29 +6,13 @@ import type { SettleContext } from '../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import { renderPlan } from '../../render/plan.ts';
 import type { CliContext } from '../context.ts';
-import { yesFlag } from '../flags/consent-flags.ts';
-import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import { commonFlags, fileFlag, fileWords, statsFlag, takeOverFlag } from '../flags/flags.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { sudoFlags, sudoWords } from '../flags/sudo-flags.ts';
+import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
+import { fileWords } from '../flags/flags.ts';
+import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from './carry-out.ts';
 import { carryOut, previewFirst } from './carry-out.ts';
-import type { RunFlags } from './invocation.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
-
-export interface CarryOutFlags extends CommonFlags, FileFlag, SudoFlags, Omit<RunFlags, 'allow'> {}
-
-/** Flags of commands that plan one kind of change and carry it out. */
-export const carryOutFlags = {
-  ...fileFlag,
-  ...sudoFlags,
-  ...commonFlags,
-  dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
-  ...takeOverFlag,
-  ...statsFlag,
-  ...yesFlag,
-} as const;
 
 /** A command that plans one kind of change and carries it out. */
 export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends Pick<Wording<P>, 'proposal'> {
