@@ -1,13 +1,12 @@
-import { anyClusterArtifacts, artifactVersion } from '../../src/artifacts/artifact.ts';
+import { anyClusterArtifacts } from '../../src/artifacts/artifact.ts';
 import { cacheRoot } from '../../src/artifacts/cache.ts';
 import { listGraph } from '../../src/artifacts/inspect-artifacts.ts';
 import { makerGraph, releaseFrom } from '../../src/artifacts/maker.ts';
 import { packedArtifacts } from '../../src/artifacts/packed-artifacts.ts';
 import { defaultVersion, findRelease } from '../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
-import { applyOn, loadedOf } from '../../src/sim/deployment.ts';
+import { applyOn, artifactsOf, loadedOf } from '../../src/sim/deployment.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
-import { sha256 } from '../../src/util/sha256.ts';
 import { clusterOf } from './plan-size.ts';
 
 const CONTROL_PLANES = 3;
@@ -55,9 +54,11 @@ async function packedSizes(wanted: ReadonlySet<string>): Promise<ReadonlyMap<str
   if (release === undefined) throw new Error(`no release ${defaultVersion}`);
   const packing = packedArtifacts({ root: cacheRoot(), signal: new AbortController().signal, onWarning: (line) => console.error(line) });
   const states = await listGraph(makerGraph('go', releaseFrom('go', release)), anyClusterArtifacts);
-  const sizes = states.map(async ({ name, artifact }) => {
-    const digest = sha256(`${name} ${artifactVersion(release, name)}`);
-    if (!wanted.has(digest)) return [digest, 0] as const;
+  const simulated = [...artifactsOf(release).values()];
+  const sizes = [...wanted].map(async (digest) => {
+    const name = simulated.find(({ sha256 }) => sha256 === digest)?.name;
+    if (name === undefined) throw new Error(`the simulation sent a file that is no artifact: ${digest}`);
+    const artifact = states.find((state) => state.name === name)?.artifact;
     if (artifact === undefined) throw new Error(`the cache has no ${name}: run kubewright artifacts ensure`);
     return [digest, ((await packing.images(artifact)) ?? (await packing.packed(artifact)))?.sizeBytes ?? artifact.sizeBytes] as const;
   });

@@ -38,7 +38,7 @@ import { planNodeCordons, planNodeReboots } from '../app/maintenance/plan-mainte
 import type { CordonRequest, RebootRequest } from '../app/maintenance/plan-maintenance.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
-function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
+export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
   return new Map(
     anyClusterArtifacts.map((name) => {
       const version = artifactVersion(release, name);
