@@ -70,7 +70,7 @@ async function install(operator: OperatorKubectl, machine: Machine, items: reado
 interface Watched {
   readonly machines: readonly Machine[];
   readonly operator: OperatorKubectl;
-  /** From now on, a failure counts. The first requests may come before the proxies know the service. */
+  /** From now on, a failure counts. */
   readonly fromMs: number;
 }
 
@@ -94,8 +94,13 @@ export async function watchWithClient(machines: readonly Machine[], directory: s
     machines.find(({ name }) => name === 'w-1')!,
     machines,
   );
+  return { machines, operator, fromMs: await clientSettled(operator) };
+}
+
+/** Returns the time from which a failure counts. The first requests may come before the proxies know the service. */
+export async function clientSettled(operator: OperatorKubectl): Promise<number> {
   await pollUntil(async () => ((await reportOfClient(operator)).counts.http > 200 ? true : undefined), { what: 'requests of the client', deadlineMs: 60_000, everyMs: 2000 });
-  return { machines, operator, fromMs: Date.now() };
+  return Date.now();
 }
 
 /** What the client saw since it started. */

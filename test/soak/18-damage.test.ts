@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pollUntil } from '../../src/util/poll.ts';
-import { reportOfClient, startClient } from '../lab-support/cluster-client.ts';
+import { clientSettled, reportOfClient, startClient } from '../lab-support/cluster-client.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import type { Ended } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
@@ -146,7 +146,7 @@ describe('ordinary damage', () => {
       machines.find(({ name }) => name === 'cp-1')!,
       machines,
     );
-    const from = Date.now();
+    const from = await clientSettled(operator);
     await mustKubewright(['lab', 'stop', `${DAMAGE_LAB.name}/w-2`]);
     await pollUntil(async () => (Date.now() - from > NOTICED_MS ? true : undefined), { what: 'the end of the time', deadlineMs: 2 * NOTICED_MS, everyMs: 1000 });
     const failures = (await reportOfClient(operator)).failures.filter(({ atMs }) => atMs >= from);

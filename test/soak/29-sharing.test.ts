@@ -47,15 +47,18 @@ describe('nodes that share files', () => {
   it('finish although one sends wrong bytes, one hangs and one dies while it serves', async () => {
     await (await uplinkOf(SHARING_LAB.name)).limit(100);
     const machine = (name: string): Machine => machines.find((each) => each.name === name)!;
-    const { ended } = startKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
+    const lines: string[] = [];
+    const { ended } = startKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile], { onLine: (line) => lines.push(line) });
     const copyOn = (name: string): Promise<unknown> =>
       pollUntil(async () => ((await ask(machine(name), `ls ${SHARE}/files/ | grep -qxE '[0-9a-f]{64}'`)).exitCode === 0 ? true : undefined), {
         what: `${name} to have a copy`,
         deadlineMs: 300_000,
       });
-    const spoil = `while [ -d ${SHARE} ]; do for file in ${SHARE}/files/*; do printf wrong | dd of="$file" bs=1 seek=99 conv=notrunc 2> /dev/null; done; sleep 0.1; done > /dev/null 2>&1 &`;
+    // Only whole copies. The node itself drops an unfinished one that has grown, and then keeps no more.
+    const spoil = `while [ -d ${SHARE} ]; do for file in ${SHARE}/files/*[0-9a-f]; do printf wrong | dd of="$file" bs=1 seek=99 conv=notrunc 2> /dev/null; done; sleep 0.1; done > /dev/null 2>&1 &`;
     await copyOn('cp-1');
     await read(machine('cp-1'), spoil);
+    await pollUntil(async () => lines.find((line) => line.includes('cp-1 sent wrong bytes to ')), { what: 'the warning about wrong bytes', deadlineMs: SETTLED_MS, everyMs: 100 });
     await read(machine('cp-2'), `until [ -e ${SHARE}/server ]; do sleep 0.1; done; echo 'sleep 600' > ${SHARE}/server`);
     // These send only a part, so that the first one that is asked still serves when it loses its power.
     const slow = `until [ -e ${SHARE}/server ]; do sleep 0.1; done; cp ${SHARE}/server /root/server; sed -i 's|^exec cat \\(.*\\)|head -c 1000 \\1; exec sleep 599|' ${SHARE}/server`;
@@ -68,7 +71,6 @@ describe('nodes that share files', () => {
     await askEach(others, (each) => read(each, `[ ! -e /root/server ] || cat /root/server > ${SHARE}/server`));
     const first = await ended;
     console.log(first.stdout.match(/^.*(wrong bytes|other nodes|failed).*$/gm)?.join('\n'));
-    expect(first.stdout).toContain('cp-1 sent wrong bytes to ');
     const joined = await read(machine('cp-1'), 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -o name');
     expect(joined).toBe(others.map(({ name }) => `node/${name}\n`).join(''));
     await mustKubewright(['lab', 'start', `${SHARING_LAB.name}/${victim}`]);

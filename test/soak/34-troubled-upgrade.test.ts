@@ -34,7 +34,8 @@ describe(`an upgrade from ${FROM} to ${TO} in which much goes wrong`, () => {
       };
       const running = startKubewright(['apply', '-f', cluster.file, '--yes', '--no-verify', '--source', 'go', '-o', 'json'], { onLine });
       running.ended.then(
-        ({ exitCode, stdout, stderr }) => reject(new Error(`apply ended with ${exitCode} before ${steps[0]}\n${/.*"step.failed".*/.exec(stdout)?.[0]}\n${stderr}`)),
+        ({ exitCode, stdout, stderr }) =>
+          reject(new Error(`apply ended with ${exitCode} before ${steps[0]}\n${/.*"step.failed".*/.exec(stdout)?.[0] ?? stdout.slice(-6000)}\n${stderr}`)),
         reject,
       );
     });
