@@ -18,12 +18,22 @@ interface Measurement {
   readonly method: string;
 }
 
-const floorFigures = z.object({ rounds: z.array(z.object({ floorSeconds: z.number(), applySeconds: z.number(), applyMemoryMb: z.number() })) });
+const floorFigures = z.object({
+  rounds: z.array(
+    z.object({
+      floorSeconds: z.number(),
+      applySeconds: z.number(),
+      applyMemoryMb: z.number(),
+      verifySeconds: z.number(),
+      planSeconds: z.number(),
+      applyWithoutChangeSeconds: z.number(),
+    }),
+  ),
+});
 const nodeFigures = z.object({
   rounds: z.array(z.object({ addWorkerSeconds: z.number(), removeWorkerSeconds: z.number(), addControlPlaneSeconds: z.number(), removeControlPlaneSeconds: z.number() })),
 });
 const upgradeFigures = z.object({ from: z.string(), to: z.string(), rounds: z.array(z.object({ scriptSeconds: z.number(), applySeconds: z.number() })) });
-const deploymentFigures = z.object({ verifySeconds: z.number(), applyWithoutChangeSeconds: z.number(), planSeconds: z.number() });
 const sizeFigures = z.object({ clusters: z.array(z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), isVerified: z.boolean() })) });
 const cpuTime = z.object({ cpuMs: z.number() });
 const drainFigures = z.object({ runs: z.number(), pods: z.record(z.string(), z.object({ plan: cpuTime })), ratio: z.object({ plan: z.number(), drains: z.number() }) });
@@ -37,7 +47,6 @@ const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewrig
 export function performancePage(): string {
   const found = [
     ...read('floor', floorFigures, floor),
-    ...read('deployment', deploymentFigures, deployment),
     ...read('nodes', nodeFigures, nodes),
     ...read('upgrade', upgradeFigures, upgrade),
     ...read('lab-sizes', sizeFigures, labSizes),
@@ -56,7 +65,7 @@ export function performancePage(): string {
     'Generated from `bench/results/` by `make generate`: do not edit.',
     table,
     '## Method',
-    '`make bench` measures on a host with 2 cores, which also runs all lab machines. Programs and images are in the cache. Changes run with `--no-verify`: add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
+    '`make bench` measures on a host with 2 cores, which also runs all lab machines. Clusters have the default settings. Programs and images are in the cache. Changes run with `--no-verify`: add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
     found.map(({ name, day, method }) => `- **${name}**, ${day}. ${method}`).join('\n'),
   ].join('\n\n')}\n`;
 }
@@ -89,16 +98,12 @@ function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
       row('create a cluster of 4 nodes', column(rounds, 'applySeconds')),
       row('the same with a plain script', column(rounds, 'floorSeconds')),
       row('memory of `apply` on the workstation', column(rounds, 'applyMemoryMb'), 'MB'),
+      row('`verify`', column(rounds, 'verifySeconds')),
+      row('`plan`', column(rounds, 'planSeconds')),
+      row('`apply` without a change', column(rounds, 'applyWithoutChangeSeconds')),
     ],
     method:
-      'Three control planes and a worker, from bare machines. `bench/floor.sh` runs kubeadm with the same files, and checks nothing. Both run in turn, and their times include `bench/outside-check.sh`.',
-  };
-}
-
-function deployment({ verifySeconds, applyWithoutChangeSeconds, planSeconds }: z.infer<typeof deploymentFigures>): Measurement {
-  return {
-    rows: [row('`verify`', [verifySeconds]), row('`plan`', [planSeconds]), row('`apply` without a change', [applyWithoutChangeSeconds])],
-    method: 'A new cluster of three control planes and a worker. `make soak` measures it.',
+      'Three control planes and a worker, from bare machines. `bench/floor.sh` runs kubeadm with the same files, and checks nothing. Both run in turn, and their times include `bench/outside-check.sh`. The other commands run on the new cluster.',
   };
 }
 
@@ -110,15 +115,14 @@ function nodes({ rounds }: z.infer<typeof nodeFigures>): Measurement {
       row('add a control plane', column(rounds, 'addControlPlaneSeconds')),
       row('remove a control plane', column(rounds, 'removeControlPlaneSeconds')),
     ],
-    method:
-      'A cluster with three control planes. The API servers have the flags of the default `quick-api-server-shutdown`. A removal includes the drain, and the wait until the moved pods are ready.',
+    method: 'A cluster with three control planes. A removal includes the drain, and the wait until the moved pods are ready.',
   };
 }
 
 function upgrade({ from, to, rounds }: z.infer<typeof upgradeFigures>): Measurement {
   return {
     rows: [row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')), row('the same with a plain script', column(rounds, 'scriptSeconds'))],
-    method: 'Three control planes and two workers, with the same flags. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
+    method: 'Three control planes and two workers. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
   };
 }
 

@@ -37,8 +37,6 @@ export const FAILING_LAB: TestLab = { name: 'kwfailing', subnet: '10.88.249.0/24
 export const MIXED_LAB: TestLab = { name: 'kwmixed', subnet: '10.88.232.0/24', controlPlanes: 3, workers: 1 };
 /** For resets. */
 export const RESET_LAB: TestLab = { name: 'kwreset', subnet: '10.88.236.0/24', controlPlanes: 1, workers: 0 };
-/** For measurements of a deployment. */
-export const FIGURES_LAB: TestLab = { name: 'kwfigures', subnet: '10.88.223.0/24', controlPlanes: 3, workers: 1 };
 /** For other releases of Kubernetes than the default one. */
 export const RELEASE_LAB: TestLab = { name: 'kwrelease', subnet: '10.88.242.0/24', controlPlanes: 3, workers: 1 };
 
