@@ -8,6 +8,8 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const MANIFESTS = '/etc/kubernetes/manifests';
 const NO_LEASES = 'case "$*" in *lease*) exit 1;; esac';
+const nodeSays = (ready: string): string => `case "$*" in *kube-node-lease*) date -u +%FT%TZ; exit;; *'get node'*) ${ready}; exit;; esac`;
+const NODE_WORKS = nodeSays('echo True');
 const health = { server: 'https://10.0.0.11:6443', path: '/readyz' };
 const upgrade: KubeadmUpgradedAction = {
   ...{ kind: 'kubeadm-upgraded', node: 'cp-1', version: 'v1.37.2', isFirst: true, config: [] },
@@ -47,7 +49,7 @@ it('starts kubeadm only after the scheduler and the controller manager lead agai
 
 it('restores the old API server if the new one ends again and again, although kubeadm succeeds', () => {
   const works = `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`;
-  root.standIn('kubectl', `${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
+  root.standIn('kubectl', `${NODE_WORKS}; ${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
   root.standIn('crictl', `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *) [ ! -e ${root.at('asked')} ] || echo c$$ ;; esac`);
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1 with v1\.37\.2.*\n.*unknown flag: --x/)]);
@@ -58,13 +60,22 @@ it('restores the old API server if the new one ends again and again, although ku
 it('does not wait for kubeadm while the new API server cannot start, and leaves no copy of etcd', () => {
   const copy = root.at('/etc/kubernetes/tmp/kubeadm-backup-etcd');
   root.standIn('kubeadm', `echo new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; mkdir -p ${copy}; exec /bin/sleep 50`);
-  root.standIn('kubectl');
+  root.standIn('kubectl', NODE_WORKS);
   root.standIn('crictl', `case "$*" in inspect*) echo 'StartError exec format error' ;; logs*) ;; *) [ ! -e ${copy} ] && [ "$4" != -l ] || echo c$$ ;; esac`);
   const began = performance.now();
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1.*\n.*exec format error/)]);
   expect([manifest('kube-apiserver'), existsSync(copy)]).toEqual(['old kube-apiserver', false]);
   expect(performance.now() - began).toBeLessThan(40_000);
+});
+
+it('ends a restore only when the node is Ready again, because the next run would refuse it', () => {
+  const looks = root.at('looks');
+  const late = nodeSays(`echo >> ${looks}; [ "$(wc -l < ${looks})" -lt 3 ] && echo Unknown || echo True`);
+  root.standIn('kubectl', `${late}; ${NO_LEASES}; grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`);
+  root.standIn('crictl', 'echo c$$');
+  expect(run().exitCode).toBe(1);
+  expect(root.calls().filter((call) => call.includes('get node cp-1'))).toHaveLength(3);
 });
 
 it('waits for a component whose containers ended before this run', () => {
@@ -101,7 +112,7 @@ it('restores the manifest from before a run that died', () => {
   root.standIn('kubeadm', `echo kube-apiserver:new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; exit 1`);
   expect(run().exitCode).toBe(1);
   root.standIn('kubeadm');
-  root.standIn('kubectl', `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`);
+  root.standIn('kubectl', `${NODE_WORKS}; grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`);
   root.standIn('crictl', 'echo c$$');
   expect([run().exitCode, manifest('kube-apiserver')]).toEqual([1, 'old kube-apiserver']);
 });

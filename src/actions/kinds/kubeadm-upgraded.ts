@@ -12,6 +12,7 @@ import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import { AWAIT_LEADERS } from './leaders-shell.ts';
+import { nodeWorksShell } from './node-works-shell.ts';
 import type { UpgradedPod } from './upgrade-proof-shell.ts';
 import { READY_SECONDS, proofShell, watchShell } from './upgrade-proof-shell.ts';
 import { fileKey } from '../../facts/keys.ts';
@@ -95,6 +96,9 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
     `for f in ${UPGRADE_DIR}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; cp -p "$f" "$to.\${f##*/}.kubewright-new"; mv -f "$to.\${f##*/}.kubewright-new" "$to\${f##*/}"; done`,
     ...(server === undefined ? [] : [`is_ready() { ${healthShell(server)}; }; kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`]),
     `rm -rf ${UPGRADE_DIR}`,
+    // The kubelet reports only to its own API server, so the node may be NotReady by now. The next run would refuse to upgrade it.
+    nodeWorksShell(node, []),
+    `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready again`)} works || printf '%s: %s\\n' ${quote(node)} "$why"`,
     'exit 1',
   ].join('\n  ');
 }
