@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labPaths } from '../../../src/lab/lab-paths.ts';
+import { pollUntil } from '../../../src/util/poll.ts';
 import { flannelManifest } from '../kubeadm/flannel.ts';
 import { askEach, read } from '../on-machine.ts';
 import { cachedKubectl, kubectl } from '../operator-kubectl.ts';
@@ -22,12 +23,24 @@ export async function settleForeign(machines: readonly Machine[], directory: str
   await kubectl(operator, 'apply', '--filename', manifest);
   await kubectl(operator, 'create', 'secret', 'generic', 'before', '--from-literal=word=kept');
   await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=180s');
-  // Both pods have started on the first node that was Ready. A kubelet before 1.35 would take both out of their service when it restarts.
-  // A rollout could move both to one other node, because the scheduler also counts the pods that end.
-  const pod = await kubectl(operator, '--namespace', 'kube-system', 'get', 'pods', '--selector', 'k8s-app=kube-dns', '-o', 'jsonpath={.items[0].metadata.name}');
-  await kubectl(operator, '--namespace', 'kube-system', 'delete', 'pod', pod);
-  await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=180s');
+  await spreadDns(operator, Math.min(machines.length, 2));
   return operator;
+}
+
+/**
+ * Both pods of CoreDNS start on the first node that is Ready. A kubelet before 1.35 would take both out of their service when it restarts. The scheduler only prefers another
+ * node, and a node keeps its taint for a moment after it is Ready. So a new pod may come to the same node again.
+ */
+async function spreadDns(operator: OperatorKubectl, nodes: number): Promise<void> {
+  const system = (...words: readonly string[]): Promise<string> => kubectl(operator, '--namespace', 'kube-system', ...words);
+  const ofPods = (path: string): Promise<string> => system('get', 'pods', '--selector', 'k8s-app=kube-dns', '-o', `jsonpath={.items${path}}`);
+  const moveUnlessSpread = async (): Promise<true | undefined> => {
+    await system('rollout', 'status', 'deployment/coredns', '--timeout=180s');
+    if (new Set((await ofPods('[*].spec.nodeName')).split(' ')).size >= nodes) return true;
+    await system('delete', 'pod', await ofPods('[0].metadata.name'));
+    return undefined;
+  };
+  await pollUntil(moveUnlessSpread, { what: `CoreDNS to run on ${nodes} nodes`, deadlineMs: 240_000 });
 }
 
 /** The flags of `adopt` that find the cluster through this machine. */
