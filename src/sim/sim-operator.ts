@@ -2,6 +2,7 @@ import { compileActions } from '../actions/compile.ts';
 import { AppError } from '../errors/app-error.ts';
 import { liveAddonsScript } from '../facts/addons/live-addons.ts';
 import { API_CLIENTS_SCRIPT } from '../facts/api-clients.ts';
+import { BOOT_AGE_SCRIPT } from '../facts/boot-age.ts';
 import { TOKEN_SECRETS_SCRIPT } from '../facts/token-secrets.ts';
 import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
 import { overviewScript, clusterScript, etcdScript } from '../facts/observe/cluster-script.ts';
@@ -40,6 +41,14 @@ const DEAD_PID = 'pid 4194305';
 const API_CLIENTS = 'subject|ServiceAccount|kube-system|kube-proxy|<no value>\nworkload|kube-system/DaemonSet/kube-proxy|kube-proxy|RollingUpdate|<no value>\n';
 
 const PROGRAMS = hostPrograms(hostLayout);
+
+const FIXED_ANSWERS: ReadonlyMap<string, string> = new Map([
+  // The simulation has no workloads of users.
+  [API_CLIENTS_SCRIPT, API_CLIENTS],
+  [TOKEN_SECRETS_SCRIPT, 'secret|default/build|2026-12-01\n'],
+  // Simulated pods need no time to start after a boot.
+  [BOOT_AGE_SCRIPT, '86400\n'],
+]);
 
 /** One process of kubewright. It has its own connections to the machines until it is killed. */
 export class SimOperator {
@@ -143,11 +152,10 @@ export class SimOperator {
     }
     if (script.startsWith(SURVEY_MARK)) return encodeSurvey(world, machine);
     if (upgradeScripts.has(script)) return encodeUpgrade(world.beforeUpgrade, listedOn(world, machine));
-    // The simulation has no workloads of users.
-    if (script === API_CLIENTS_SCRIPT) return API_CLIENTS;
+    const fixed = FIXED_ANSWERS.get(script);
+    if (fixed !== undefined) return fixed;
     if (script === liveAddonsScript({})) return encodeLiveAddons();
     if (script === UPDATES_SCRIPTS.apt) return updatesAnswer(machine);
-    if (script === TOKEN_SECRETS_SCRIPT) return 'secret|default/build|2026-12-01\n';
     if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
     if (script.startsWith(conditionsScript([]))) return world.conditions();
     const members = encodeMembersAt(world, machine, script);

@@ -4,7 +4,7 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { pollUntil } from '../../src/util/poll.ts';
 import { authorityOf, killApplyAt } from '../lab-support/kill-tool.ts';
 import { kubewright, mustKubewright, startKubewright } from '../lab-support/kubewright.ts';
-import { askEach } from '../lab-support/on-machine.ts';
+import { ask, askEach } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { isControlPlane } from '../lab-support/shared-cluster.ts';
 import { KILL_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
@@ -39,7 +39,8 @@ describe('a deployment that dies', () => {
 
   /** Applies again. Returns the result of the run and of verify, the CAs of the cluster, and whether anything is left to do. */
   const applyAgain = async () => {
-    const { exitCode, stderr, seconds } = await kubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
+    const { exitCode, stdout, stderr, seconds } = await kubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
+    if (exitCode !== 0) throw new Error(`the next apply ended with ${exitCode}:\n${stdout.slice(-3000)}\n${stderr}`);
     const verified = await kubewright(['verify', '-f', clusterFile]);
     const planned = await kubewright(['plan', '-f', clusterFile, '--exit-code']);
     const authorities = new Set((await askEach(machines.filter(isControlPlane), authorityOf)).values());
@@ -69,6 +70,18 @@ describe('a deployment that dies', () => {
     expect(`${stdout}\n${stderr}`).toContain(victim.name);
     expect(endedMs).toBeLessThan(ENDS_WITHIN_MS);
     await mustKubewright(['lab', 'start', '--name', victim.lab, victim.name]);
+    expect(await applyAgain()).toMatchObject(THE_END);
+  });
+
+  it("the power of etcd's second voter is cut, and apply follows its boot at once", async () => {
+    const [first, second] = machines.filter(isControlPlane) as [Machine, Machine];
+    const running = startKubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
+    const isPromoted = async (): Promise<true | undefined> =>
+      (await ask(first, "grep -qs 'promote member' /var/log/pods/kube-system_etcd-*/etcd/*.log")).exitCode === 0 || undefined;
+    await pollUntil(isPromoted, { what: `${second.name} to vote`, deadlineMs: ENDS_WITHIN_MS });
+    await mustKubewright(['lab', 'cut', '--name', second.lab, second.name]);
+    expect((await running.ended).exitCode).not.toBe(0);
+    await mustKubewright(['lab', 'start', '--name', second.lab, second.name]);
     expect(await applyAgain()).toMatchObject(THE_END);
   });
 

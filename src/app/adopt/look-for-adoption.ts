@@ -24,7 +24,7 @@ import type { FoundCluster, FoundNode } from '../../planners/adopt/found-cluster
 import { peerURLOf } from '../../planners/deploy/planning.ts';
 import { OWN_MEMBER } from '../../shell/kubectl.ts';
 import { count } from '../../util/count.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { refuseUnseenNodes } from '../plans/whole-cluster-plan.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
@@ -41,7 +41,7 @@ export interface WholeLook {
 /** Looks at all nodes. Throws `host-unreachable` and `cluster-unreachable`, because an adoption and its way back change every node. */
 export async function lookAtAll({ nodes }: Pick<Cluster, 'nodes'>, probes: readonly ProbeRequest[], context: SettleContext): Promise<WholeLook> {
   context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
-  const snapshot = await observeSettled(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
+  const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
   refuseUnseenNodes(snapshot.hosts, 'its turn');
   refuseDisputed(nodes, snapshot);
   if (snapshot.cluster.state !== 'known')

@@ -9,7 +9,7 @@ import { whyNoApi, planRepair, repairProbes } from '../../planners/repair/plan-r
 import { revertedRepairs } from '../../planners/repair/reverted-repairs.ts';
 import { auditFindings } from '../../rules/audit/audit-rules.ts';
 import type { RuleResult } from '../../rules/finding.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
@@ -51,7 +51,7 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   const journalName = cluster;
   sayWhatIsLeft(journalName, { purpose, onProgress });
   const controlPlanes = view.controlPlanes.filter(({ facts }) => facts !== undefined).map(hostIdOfMachine);
-  const snapshot = await observeSettled(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, purpose });
+  const snapshot = await observeStarted(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, purpose });
   const { plan, refused, byHand } = planRepair({ findings, view, snapshot });
   if (whyNoApi({ view, snapshot }) !== undefined && refused.length > 0)
     throw new AppError('cluster-unreachable', 'no API server answers, and every repair needs one; nothing was changed', {

@@ -15,7 +15,7 @@ import { concernedFleet } from '../look/concerned-fleet.ts';
 import { isEnough, notLookedAt } from '../look/concerned-machines.ts';
 import { withLeavingMachines } from '../look/look-at-leaving.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { NO_RESTORE } from '../restore/restoring.ts';
 import { judgeOf, operatorSecrets } from '../run/operator-secrets.ts';
@@ -69,7 +69,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
-  const seen = await observeSettled(probes, { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) });
+  const seen = await observeStarted(probes, { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) });
   if (concernsOthers(before, seen, context)) return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);
   const { snapshot, restoration } = await restoring.judge(seen);

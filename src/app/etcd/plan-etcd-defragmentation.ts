@@ -3,7 +3,7 @@ import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities
 import { planDefragmentation } from '../../planners/etcd/plan-defragmentation.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
@@ -15,7 +15,7 @@ export async function planEtcdDefragmentation({ cluster, desired }: LoadedCluste
   const controlPlanes = controlPlaneIds(cluster.nodes);
   const fleet = new Map([...context.fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
-  const snapshot = await observeSettled([], { ...context, fleet, controlPlanes });
+  const snapshot = await observeStarted([], { ...context, fleet, controlPlanes });
   refuseDisputed(cluster.nodes, snapshot);
   const { cluster: seen } = snapshot;
   if (seen.state !== 'known' || seen.value.etcdMembers.state !== 'known') {

@@ -3,7 +3,7 @@ import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities
 import { planKeyRotation, rotationProbes } from '../../planners/rotate/plan-key-rotation.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
@@ -19,7 +19,7 @@ export async function planEncryptionKeyRotation({ cluster, desired }: LoadedClus
   const controlPlanes = controlPlaneIds(cluster.nodes);
   const fleet = new Map([...context.fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
-  const snapshot = await observeSettled(rotationProbes, { ...context, fleet, controlPlanes });
+  const snapshot = await observeStarted(rotationProbes, { ...context, fleet, controlPlanes });
   refuseUnseen(snapshot.hosts);
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state !== 'known')

@@ -10,7 +10,7 @@ import { nameRanges } from '../../util/name-ranges.ts';
 import { pollUntil } from '../../util/poll.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { observeHost } from '../look/observe-fleet.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
@@ -27,7 +27,7 @@ export function withOnly<C extends SettleContext>(cluster: Cluster, names: reado
 /** Looks at the machines and the cluster. Throws `cluster-unreachable` if no API server answers. */
 export async function lookForMaintenance(cluster: Cluster, context: SettleContext): Promise<Snapshot> {
   context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
-  const snapshot = await observeSettled(PROBES, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
+  const snapshot = await observeStarted(PROBES, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state === 'known') return snapshot;
   const hint = 'if a control plane is rebooting, wait for it and run the command again. Otherwise run kubewright status';

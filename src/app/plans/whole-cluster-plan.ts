@@ -10,7 +10,7 @@ import type { RotationObstacle } from '../../planners/rotate/rotation-obstacle.t
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { observeSettled } from '../look/observe-settled.ts';
+import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
 import { runnableFor } from './runnable-plan.ts';
@@ -47,7 +47,7 @@ interface Wish {
 export async function lookAtWholeCluster(cluster: Cluster, probes: readonly ProbeRequest[], context: SettleContext, { deed, needed }: Wish): Promise<WholeCluster> {
   const { fleet, onProgress, signal } = context;
   onProgress(`looking at ${count(fleet.size, 'machine')}`);
-  const snapshot = await observeSettled(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
+  const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
   refuseUnseenNodes(snapshot.hosts, needed);
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state !== 'known')
