@@ -87,8 +87,8 @@ const isWhole = (seen: SeenMember): boolean => seen.member === WHOLE[seen.role].
 function notWhole(seen: SeenMember, reading: Reading<View>): JoinState {
   const { role, node, member, host } = seen;
   if (isDamagedMember(seen, reading)) return 'joined';
-  // A voting member with all manifests but without a Node object still serves. No interrupted join leaves this state, so kubewright must not repair it.
-  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen)) return 'unknown';
+  // A voting member with all manifests but without a Node object still serves. Only an interrupted join may be cleaned: its kubelet registers after its member got the vote.
+  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen)) return afterJoinOnly(reading);
   const isNothing = node === 'none' && member === 'none' && !host.any;
   return isNothing ? 'absent' : halfDone(JOIN_MARK, reading);
 }
@@ -102,6 +102,10 @@ function isDamagedMember({ name, role, member, host }: SeenMember, reading: Read
   if ([INIT_MARK, JOIN_MARK].some((mark) => halfDone(mark, reading) !== 'foreign')) return false;
   const data = reading.read(etcdDataKey);
   return (role === 'worker' || (data.state === 'known' && data.value)) && kubeletIdentity(name, reading) === 'own';
+}
+
+function afterJoinOnly(reading: Reading<View>): JoinState {
+  return halfDone(JOIN_MARK, reading) === 'partial' && halfDone(INIT_MARK, reading) === 'foreign' ? 'partial' : 'unknown';
 }
 
 function halfDone(mark: string, reading: Reading<View>): JoinState {

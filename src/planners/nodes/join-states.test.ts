@@ -72,6 +72,7 @@ describe('a join that died', () => {
       'forget-join > clean > join > prove',
     ],
     ['the member learns', 'cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }, 'forget-join > clean > join > prove'],
+    ['the member votes, and the kubelet has not registered', 'cp-2', { files: etcdJoined, member: {} }, 'forget-join > clean > join > prove'],
     ['the member votes, the Node is no control plane yet', 'cp-2', { files: etcdJoined, node: true, member: {} }, 'forget-join > clean > join > prove'],
     ['all of it, but the mark was not taken away', 'cp-2', { files: etcdJoined, node: true, isControlPlane: true, member: {} }, ''],
     ['a worker whose kubelet has not registered', 'w-1', { files: { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile } }, 'clean > join > prove'],
@@ -83,6 +84,11 @@ describe('a join that died', () => {
     expect(repairs(answer, name)).toBe(expected);
     const after = settle(foldPlan(answer.plan, died(name, state)));
     expect(steps(plan(after))).toEqual([]);
+  });
+
+  it('also deletes a Node that the kubelet registers after the plan was made', () => {
+    const forget = plan(died('cp-2', { files: etcdJoined, member: {} })).plan.steps.find(({ id }) => id === 'cp-2/forget-join');
+    expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
   });
 
   it('has its member removed before its Node, both through another control plane, before anything of it is wiped', () => {
@@ -127,8 +133,11 @@ describe('what no run of ours left so', () => {
     expect(steps(answer)).toContain('w-1/join');
   });
 
-  it('a voting member with all its manifests and no Node serves: refused, and nothing of it touched', () => {
-    const answer = plan(died('cp-2', { files: etcdJoined, member: {} }));
+  it.each([
+    ['without a mark', without(etcdJoined)],
+    ['with the mark of init', { ...etcdJoined, [INIT_MARK]: someFile }],
+  ])('a voting member with all its manifests and no Node serves, %s: refused, and nothing of it touched', (_what, files) => {
+    const answer = plan(died('cp-2', { files, member: {} }));
     expect(repairs(answer, 'cp-2')).toBe('');
     expect(answer.refused.map(({ id }) => id)).toContain('cp-2/join');
   });

@@ -1,5 +1,6 @@
 import type { Action } from '../../actions/action.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
+import { nodeKey } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { nodeImagesOf } from '../../parts/lists-of.ts';
@@ -105,6 +106,9 @@ export function planForgottenJoin(planning: Planning, context: NodeContext, need
   const { name, address } = context.node;
   if (joinStateOf(planning, context) !== 'partial') return undefined;
   const peerURL = peerURLOf(address.openFor(name));
+  const deleteNode: Action = { kind: 'node-absent', node: name };
+  // Until its member is removed, the kubelet can still register. So the step also deletes a Node object that does not exist yet.
+  const isRegistered = planning.board.read(undefined, nodeKey(name)) !== 'none';
   return planning.board.add({
     id: `${name}/forget-join`,
     title: 'remove an interrupted join from the cluster',
@@ -113,7 +117,7 @@ export function planForgottenJoin(planning: Planning, context: NodeContext, need
     needs,
     gates: [{ gate: 'etcd-removable', node: name, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
     // This does not depend on the role in the file: the data of a member that is still listed must not be wiped.
-    actions: [goal({ kind: 'member-absent', node: name, peerURL }), goal({ kind: 'node-absent', node: name })],
+    actions: [goal({ kind: 'member-absent', node: name, peerURL }), isRegistered ? goal(deleteNode) : means(deleteNode)],
   });
 }
 
