@@ -45,7 +45,7 @@ describe('pick', () => {
 
   it('asks the only ready one once for all of them', async () => {
     const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('no'));
-    const pick = () => reader.pick(never, new Set(), { except: CP_2, deadlineMs: 1 });
+    const pick = () => reader.pick(never, new Set(), { among: [CP_1], deadlineMs: 1 });
     expect(await Promise.all([pick(), pick(), pick()])).toEqual([CP_1, CP_1, CP_1]);
   });
 

@@ -21,8 +21,8 @@ const READY_FOR_MS = 1000;
 
 interface PickOptions {
   readonly deadlineMs?: number;
-  /** A control plane to leave out. */
-  readonly except?: string | undefined;
+  /** The control planes to choose from. Default: all. */
+  readonly among?: readonly HostId[];
   /** Called once if no API server is ready at first. */
   readonly onWaiting?: (why: string, mostMs: number) => void;
 }
@@ -64,10 +64,14 @@ export class ClusterReader {
    * Returns a control plane whose own API server is ready, if possible an idle one. Waits if none is ready. Throws `cluster-unreachable` if none is ready in
    * time.
    */
-  async pick(signal: AbortSignal, busy: ReadonlySet<HostId>, { deadlineMs = scaled(PICK_DEADLINE_MS), except, onWaiting = () => undefined }: PickOptions = {}): Promise<HostId> {
+  async pick(
+    signal: AbortSignal,
+    busy: ReadonlySet<HostId>,
+    { deadlineMs = scaled(PICK_DEADLINE_MS), among = this.#hostIds, onWaiting = () => undefined }: PickOptions = {},
+  ): Promise<HostId> {
     // If another step is asking a control plane, it will probably take it.
     const load = (hostId: HostId): number => (busy.has(hostId) ? 2 : Number(this.#asked.has(hostId)));
-    const idleFirst = this.#hostIds.filter((hostId) => hostId !== except).sort((a, b) => load(a) - load(b));
+    const idleFirst = this.#hostIds.filter((hostId) => among.includes(hostId)).sort((a, b) => load(a) - load(b));
     try {
       const ready = await this.#firstReady(idleFirst, signal);
       if (ready !== undefined) return ready;

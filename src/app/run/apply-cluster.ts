@@ -14,7 +14,6 @@ import { knownHosts } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { leftOutOf } from '../../planners/board/step-types.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { ClusterReader } from '../look/cluster-reader.ts';
 import type { FleetLock } from '../locks/fleet-lock.ts';
@@ -32,6 +31,7 @@ import { slotsOf } from '../plans/plan-json.ts';
 import { journalDirectory, startJournal } from './run-journal.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { runStepOn } from './run-step-on-host.ts';
+import { StepPools } from './step-pools.ts';
 import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
@@ -132,13 +132,15 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
   });
   const dependants = countDependants(planned.plan.steps);
   const upcoming = upcomingFiles(planned.plan);
+  const pools = new StepPools(controlPlanes, planned.plan.steps);
   let locked: FleetLock | undefined;
   return {
-    pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { except: leftOutOf(pool), onWaiting }),
-    hostsOf: (pool) => controlPlanes.filter((hostId) => hostId !== leftOutOf(pool)),
+    pick: (pool, signal, busy, onWaiting) => reader.pick(signal, busy, { among: pools.hostsOf(pool), onWaiting }),
+    hostsOf: (pool) => pools.hostsOf(pool),
     run: (hostId, step, run) => {
       const host = fleet.get(hostId);
       if (host === undefined) throw new AppError('internal', `${hostId} is not in the fleet`);
+      pools.noteStart(step);
       return runStepOn(
         hostId,
         step,
