@@ -17,6 +17,8 @@ const EARLIEST_MS = 2000;
 const LATEST_MS = 65_000;
 /** A run that has lost a machine ends by itself, and soon. */
 const ENDS_WITHIN_MS = 300_000;
+/** If it was the only API server, `kubeadm join` waits five minutes for its return, and the step that revokes the tokens one more. */
+const ENDS_WITHOUT_API_MS = 420_000;
 
 /** The expected end: everything applied and verified, one CA, and nothing left to do. */
 const THE_END = { exitCode: 0, verify: 0, unverified: '', planned: 0, authorities: 1 };
@@ -68,7 +70,7 @@ describe('a deployment that dies', () => {
     console.log(`${victim.name} cut after ${after(ms)}: apply ended with ${exitCode} ${after(endedMs)} later:\n${stdout.slice(-3000)}\n${stderr.slice(-1000)}`);
     expect(exitCode).not.toBe(0);
     expect(`${stdout}\n${stderr}`).toContain(victim.name);
-    expect(endedMs).toBeLessThan(ENDS_WITHIN_MS);
+    expect(endedMs).toBeLessThan(victim === machines.find(isControlPlane) ? ENDS_WITHOUT_API_MS : ENDS_WITHIN_MS);
     await mustKubewright(['lab', 'start', '--name', victim.lab, victim.name]);
     expect(await applyAgain()).toMatchObject(THE_END);
   });
@@ -82,6 +84,22 @@ describe('a deployment that dies', () => {
     await mustKubewright(['lab', 'cut', '--name', second.lab, second.name]);
     expect((await running.ended).exitCode).not.toBe(0);
     await mustKubewright(['lab', 'start', '--name', second.lab, second.name]);
+    expect(await applyAgain()).toMatchObject(THE_END);
+  });
+
+  it('the power of the only API server is cut when the others begin to join', async () => {
+    const first = machines.find(isControlPlane)!;
+    let isJoining = false;
+    const onLine = (line: string): void => void (isJoining ||= /^started \S+ +join as a /.test(line));
+    const running = startKubewright(['apply', '-f', clusterFile, '--yes', '--no-verify'], { onLine });
+    await pollUntil(async () => isJoining || undefined, { what: 'a join to start', deadlineMs: ENDS_WITHIN_MS, everyMs: 20 });
+    await mustKubewright(['lab', 'cut', '--name', first.lab, first.name]);
+    const cutAt = performance.now();
+    const { exitCode, stdout } = await running.ended;
+    console.log(stdout.slice(-3000));
+    expect(exitCode).toBe(4);
+    expect(performance.now() - cutAt).toBeLessThan(ENDS_WITHOUT_API_MS);
+    await mustKubewright(['lab', 'start', '--name', first.lab, first.name]);
     expect(await applyAgain()).toMatchObject(THE_END);
   });
 

@@ -159,6 +159,14 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     klog('"CreateContainer failed" err="failed to reserve container name kube-apiserver_0"'),
   ],
   [
+    'join-unanswered',
+    'no API server answered while n tried to join',
+    [
+      "error: error execution phase preflight: couldn't validate the identity of the API Server: failed to request the cluster-info ConfigMap: client rate limiter Wait returned an error: context deadline exceeded - error from a previous attempt: EOF",
+    ],
+    {},
+  ],
+  [
     'api-unreachable',
     'n does not reach the API server at kubernetes.demo:7443: connection refused',
     ['Get "https://kubernetes.demo:7443/api/v1": dial tcp 127.0.0.1:7443: connect: connection refused'],

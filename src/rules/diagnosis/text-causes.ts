@@ -123,6 +123,14 @@ export const surroundingCauses = [
     pattern: /(?<!probe failed: )(?:Get|Post|Put|Patch) "https:\/\/([^/"]+)\/[^"]*":.*?(connection refused|no route to host|i\/o timeout|network is unreachable|no such host)/,
     say: (node, server, why) => `${node} does not reach the API server at ${server}: ${why}`,
   }),
+  defineTextCause({
+    code: 'join-unanswered',
+    meaning: 'no API server answered kubeadm join, which waits five minutes',
+    remedy: `make sure that the control planes run and that no firewall blocks the node, ${AGAIN}`,
+    in: ['output'],
+    pattern: /failed to request the cluster-info ConfigMap: .*(?:context deadline|EOF)/,
+    say: (node) => `no API server answered while ${node} tried to join`,
+  }),
 ];
 
 /** A member with older data has forgotten votes and writes that it confirmed (kubeadm, `rollbackEtcdData` in phases/upgrade/staticpods.go). */
