@@ -88,7 +88,7 @@ function notWhole(seen: SeenMember, reading: Reading<View>): JoinState {
   const { role, node, member, host } = seen;
   if (isDamagedMember(seen, reading)) return 'joined';
   // A voting member with all manifests but without a Node object still serves. Only an interrupted join may be cleaned: its kubelet registers after its member got the vote.
-  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen)) return afterJoinOnly(reading);
+  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen)) return hasOnlyJoinMark(reading) ? 'partial' : 'unknown';
   const isNothing = node === 'none' && member === 'none' && !host.any;
   return isNothing ? 'absent' : halfDone(JOIN_MARK, reading);
 }
@@ -104,8 +104,8 @@ function isDamagedMember({ name, role, member, host }: SeenMember, reading: Read
   return (role === 'worker' || (data.state === 'known' && data.value)) && kubeletIdentity(name, reading) === 'own';
 }
 
-function afterJoinOnly(reading: Reading<View>): JoinState {
-  return halfDone(JOIN_MARK, reading) === 'partial' && halfDone(INIT_MARK, reading) === 'foreign' ? 'partial' : 'unknown';
+function hasOnlyJoinMark(reading: Reading<View>): boolean {
+  return halfDone(JOIN_MARK, reading) === 'partial' && halfDone(INIT_MARK, reading) === 'foreign';
 }
 
 function halfDone(mark: string, reading: Reading<View>): JoinState {

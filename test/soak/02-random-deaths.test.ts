@@ -70,7 +70,7 @@ describe('a deployment that dies', () => {
     console.log(`${victim.name} cut after ${after(ms)}: apply ended with ${exitCode} ${after(endedMs)} later:\n${stdout.slice(-3000)}\n${stderr.slice(-1000)}`);
     expect(exitCode).not.toBe(0);
     expect(`${stdout}\n${stderr}`).toContain(victim.name);
-    expect(endedMs).toBeLessThan(victim === machines.find(isControlPlane) ? ENDS_WITHOUT_API_MS : ENDS_WITHIN_MS);
+    expect(endedMs).toBeLessThan(ENDS_WITHIN_MS);
     await mustKubewright(['lab', 'start', '--name', victim.lab, victim.name]);
     expect(await applyAgain()).toMatchObject(THE_END);
   });

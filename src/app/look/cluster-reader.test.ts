@@ -49,6 +49,12 @@ describe('pick', () => {
     expect(await Promise.all([pick(), pick(), pick()])).toEqual([CP_1, CP_1, CP_1]);
   });
 
+  it('neither takes nor blames a ready one that is left out', async () => {
+    let nowMs = 0;
+    const reader = readerOf(hostAnswering('no'), hostAnswering('ok'), { now: () => nowMs, delay: async (ms) => void (nowMs += ms) });
+    await expect(reader.pick(never, new Set(), { among: [CP_1], deadlineMs: 1000 })).rejects.toThrow('no API server is ready on cp-1 (waited 1 s)');
+  });
+
   it('relies on a ready answer for a second, however often it is used', async () => {
     let nowMs = 0;
     const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('ok'), { now: () => nowMs, delay: async () => undefined });

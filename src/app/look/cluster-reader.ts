@@ -80,7 +80,7 @@ export class ClusterReader {
       return await pollUntil(() => this.#firstReady(idleFirst, signal), { what: 'a ready API server', deadlineMs, signal, ...time });
     } catch (error) {
       if (!(error instanceof AppError) || error.code !== 'gate-closed') throw error;
-      throw new AppError('cluster-unreachable', `no API server is ready on ${this.#hostIds.join(', ')} (waited ${deadlineMs / 1000} s)`, { retry: 'safe' });
+      throw new AppError('cluster-unreachable', `no API server is ready on ${among.join(', ') || 'another control plane'} (waited ${deadlineMs / 1000} s)`, { retry: 'safe' });
     }
   }
 

@@ -107,7 +107,7 @@ export function planForgottenJoin(planning: Planning, context: NodeContext, need
   if (joinStateOf(planning, context) !== 'partial') return undefined;
   const peerURL = peerURLOf(address.openFor(name));
   const deleteNode: Action = { kind: 'node-absent', node: name };
-  // Until its member is removed, the kubelet can still register. So the step also deletes a Node object that does not exist yet.
+  // Until its member is removed, the kubelet can still register. So the deletion stays in the step even if there is no Node object now.
   const isRegistered = planning.board.read(undefined, nodeKey(name)) !== 'none';
   return planning.board.add({
     id: `${name}/forget-join`,
