@@ -71,7 +71,7 @@ describe('the packet filter', () => {
     for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
     root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
     root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
-    for (const program of ['rm', 'ip', 'perl', 'umount']) root.standIn(program);
+    for (const program of ['rm', 'ip', 'tc', 'perl', 'umount']) root.standIn(program);
     const removed = (chains: readonly string[]): boolean => {
       expect(root.run([goal({ kind: 'network-cleared', links: [], chains, tables: [] })]).exitCode).toBe(0);
       return root.calls().some((call) => call.startsWith('rm ') && call.includes(path));
@@ -82,7 +82,7 @@ describe('the packet filter', () => {
 
   it("loses Calico's ipsets without the program ipset, its IPv6 routes and its pinned programs", () => {
     for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
-    for (const program of ['rm', 'ip', 'perl', 'umount']) root.standIn(program);
+    for (const program of ['rm', 'ip', 'tc', 'perl', 'umount']) root.standIn(program);
     expect(root.run([goal({ kind: 'network-cleared', links: ['vxlan.calico', 'bpfin.cali'], chains: [], tables: [] })]).exitCode).toBe(0);
     for (const call of [/^perl -e.* cali\[46\]/ms, /^ip -6 route flush proto 80$/m, /^rm .*bpf\/ctlb/m, /^rm .*bpf\/tcx/m]) expect(root.read('calls')).toMatch(call);
   });

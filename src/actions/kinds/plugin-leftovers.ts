@@ -1,3 +1,4 @@
+import { BPF_SHELL } from '../../shell/bpf-shell.ts';
 import { IP_SETS_SHELL } from '../../shell/ip-sets-shell.ts';
 import { command } from '../../shell/quote.ts';
 
@@ -6,7 +7,11 @@ interface PluginLeftovers {
   readonly name: string;
   /** Matches its interfaces and chains. Only a node with one of them loses the rest. */
   readonly mark: RegExp;
-  /** Patterns of the shell. */
+  /** How the names of its tc filters and XDP programs start. */
+  readonly programs: readonly string[];
+  /** Pins that keep its programs attached to interfaces and control groups. All paths are patterns of the shell. */
+  readonly pinnedLinks: readonly string[];
+  readonly pinnedMaps: readonly string[];
   readonly paths: readonly string[];
   readonly before: readonly string[];
   /** Runs when no rule refers to anything of the plugin any more. */
@@ -17,39 +22,58 @@ const PLUGINS: readonly PluginLeftovers[] = [
   {
     name: 'Cilium',
     mark: /^(cilium_|CILIUM_)/,
-    // Its programs stay attached to interfaces and control groups as long as their links are pinned.
-    paths: ['/sys/fs/bpf/cilium', '/sys/fs/bpf/tc/globals/cilium_*', '/run/cilium', '/etc/sysctl.d/99-zzz-override_cilium.conf'],
+    programs: ['cil_', 'cilium'],
+    pinnedLinks: ['/sys/fs/bpf/cilium/*/links', '/sys/fs/bpf/cilium/*/*/links'],
+    pinnedMaps: ['/sys/fs/bpf/cilium', '/sys/fs/bpf/tc/globals/cilium_*'],
+    paths: ['/run/cilium', '/etc/sysctl.d/99-zzz-override_cilium.conf'],
     before: ['kw_unmount /run/cilium'],
     after: [],
   },
   {
     name: 'Calico',
     mark: /^(cali-|.*\.cali(co)?$)/,
-    paths: ['/sys/fs/bpf/tc/globals/cali_*', '/run/calico', '/run/nodeagent', '/var/lib/calico', '/var/log/calico'],
+    programs: ['cali_', 'calico_'],
+    // From felix/bpf/bpfdefs. Felix treats these folders as its own.
+    pinnedLinks: ['/sys/fs/bpf/ctlb', '/sys/fs/bpf/tcx/*_ingress', '/sys/fs/bpf/tcx/*_egress'],
+    pinnedMaps: ['/sys/fs/bpf/tc/globals/cali_*'],
+    paths: ['/run/calico', '/run/nodeagent', '/var/lib/calico', '/var/log/calico'],
     // Felix marks its routes with the protocol 80.
     before: ['kw_unmount /run/calico', 'ip route flush proto 80 2> /dev/null || :', 'ip -6 route flush proto 80 2> /dev/null || :'],
     after: [IP_SETS_SHELL, command('kw_ip_sets_away', 'cali[46][!-~]+')],
-  },
-  {
-    name: "Calico's eBPF data plane",
-    mark: /^bpf(in|out)\.cali$/,
-    // These pins keep its programs attached to control groups and interfaces (felix/bpf/bpfdefs).
-    paths: ['/sys/fs/bpf/ctlb', '/sys/fs/bpf/tcx/*_ingress', '/sys/fs/bpf/tcx/*_egress'],
-    before: [],
-    after: [],
   },
 ];
 
 /** The plugins that these interfaces and chains belong to. */
 const pluginsOf = (names: readonly string[]): readonly PluginLeftovers[] => PLUGINS.filter(({ mark }) => names.some((name) => mark.test(name)));
 
+const removal = (paths: readonly string[]): string => `${command('rm', '-rf', '--one-file-system')} ${paths.join(' ')}`;
+
+/**
+ * The kernel empties a jump table when its last pin goes. A program that is still attached then drops every packet,
+ * also those of SSH. So the maps go last, and only if the programs are gone.
+ */
+function bpfRemoval({ name, programs, pinnedLinks, pinnedMaps }: PluginLeftovers): readonly string[] {
+  const detach = command('kw_bpf_detach', `^(${programs.join('|')})`);
+  const notice = command('echo', `BPF programs of ${name} may still be attached, so its maps stay until the next boot`);
+  return [BPF_SHELL, removal(pinnedLinks), `if ${detach}; then ${removal(pinnedMaps)}; else ${notice}; fi`];
+}
+
+function shownRemoval({ name, programs, pinnedLinks, pinnedMaps, paths }: PluginLeftovers): readonly string[] {
+  const patterns = programs.map((start) => `${start}*`).join(' ');
+  return [
+    removal(pinnedLinks),
+    `tc filter delete; ip link set xdp off   # only the programs ${patterns}`,
+    `${removal(pinnedMaps)}   # if these programs are gone`,
+    `${removal(paths)}   # of ${name}, with the mounts below them`,
+  ];
+}
+
 /** Shell for before and after the removal of the interfaces and chains, and the same for people. */
 export function pluginCleanup(names: readonly string[]): Readonly<Record<'before' | 'after' | 'shown', readonly string[]>> {
   const plugins = pluginsOf(names);
-  const removal = ({ paths }: PluginLeftovers): string => `${command('rm', '-rf', '--one-file-system')} ${paths.join(' ')}`;
   return {
-    before: plugins.flatMap((plugin) => [...plugin.before, removal(plugin)]),
+    before: plugins.flatMap((plugin) => [...bpfRemoval(plugin), ...plugin.before, removal(plugin.paths)]),
     after: plugins.flatMap(({ after }) => after),
-    shown: plugins.map((plugin) => `${removal(plugin)}   # of ${plugin.name}, with the mounts below them`),
+    shown: plugins.flatMap(shownRemoval),
   };
 }
