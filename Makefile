@@ -6,9 +6,12 @@ BIN := node_modules/.bin
 TSX := $(BIN)/tsx
 # A commit, as in `make soak SINCE=main`.
 SINCE :=
+# Topics of long tests or single ones, as in `make soak TOPIC=backup,upgrade/etcd`.
+TOPIC :=
 # For `make conformance`: network or all, and the file of a running cluster.
 SUITE := network
 CLUSTER :=
+TOPIC_FLAG = $(if $(TOPIC),--topic='$(TOPIC)')
 SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
 # With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still run, but make prints no line of its own
 # if one of them fails. So the last line of `make test` is always its count. The programs that make starts must not inherit this mode.
@@ -43,17 +46,17 @@ test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, 
 test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
 	$(RUN)scripts/setup.sh lab tests && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 
-soak: ## run long tests and measurements, for hours; continues where the last run stopped
-	$(RUN)scripts/setup.sh && $(TSX) scripts/soak.ts $(SINCE_FLAG)
+soak: ## run the long tests of TOPIC=NAME, or all for hours; continues where the last run stopped
+	$(RUN)scripts/setup.sh $(if $(TOPIC),lab build tests) && $(TSX) scripts/soak.ts $(TOPIC_FLAG) $(SINCE_FLAG)
 
 soak-list: ## list the long tests that are left, or that have not passed since SINCE=COMMIT
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(SINCE_FLAG)
+	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
 
 conformance: ## run upstream's network tests on a lab (Linux, root), or SUITE=all on CLUSTER=FILE
 	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
 
-bench: ## measure the start, large plans, and apply against a plain script; the figures go to bench/results/
-	$(RUN)scripts/setup.sh npm && $(TSX) scripts/bench.ts
+bench: ## measure plans, changes, the audit and the demo (Linux, root); the figures go to bench/results/
+	$(RUN)scripts/setup.sh willing lab build && $(TSX) scripts/bench.ts
 
 build: ## build the package in dist/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/build.ts

@@ -1,7 +1,10 @@
-// Measures kubewright and writes the results to bench/results/. Arguments name the measurements. Default: all. `floor`, `lab-sizes`, `nodes` and `upgrade` create their own labs.
+// Measures kubewright and writes the results to bench/results/. Arguments name the measurements. Default: all.
+// Those from `floor` on create their own labs.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
+import { measureAudit } from './bench/audit.ts';
+import { measureDemo } from './bench/demo.ts';
 import { measureDrains } from './bench/drains.ts';
 import { measureAddons } from './bench/addons.ts';
 import { measureFloor } from './bench/floor.ts';
@@ -22,6 +25,8 @@ const measurements: Readonly<Record<string, () => Promise<object>>> = {
   'lab-sizes': measureLabSizes,
   nodes: measureNodes,
   upgrade: measureUpgrade,
+  audit: measureAudit,
+  demo: measureDemo,
 };
 
 process.chdir(join(import.meta.dirname, '..'));

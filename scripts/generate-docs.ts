@@ -6,12 +6,14 @@ import { commandsPage } from './docs/commands-page.ts';
 import { errorsPage } from './docs/errors-page.ts';
 import { performancePage } from './docs/performance-page.ts';
 import { RULE_FOLDERS, rulePages } from './docs/rule-pages.ts';
+import { verifyCodesPage } from './docs/verify-codes-page.ts';
 
 const documents: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/cluster-file.md': clusterFilePage,
   'docs/commands.md': commandsPage,
   'docs/errors.md': errorsPage,
   'docs/performance.md': performancePage,
+  'docs/verify-codes.md': verifyCodesPage,
   ...rulePages(),
 };
 

@@ -11,7 +11,7 @@ const FILES: Readonly<Record<string, string>> = {
   'src/outer/apply.ts': "export const load = () => import('../middle/join.ts');",
   'src/outer/apply.test.ts': "import { load } from './apply.ts';\nimport './gone.ts';",
   'src/outer/testing/recorded/plan.json': '',
-  'test/soak/19-nodes.test.ts': "import '../../src/core/quorum.ts';",
+  'test/soak/nodes/changes.test.ts': "import '../../src/core/quorum.ts';",
   'test/docs/references.test.ts': '',
 };
 const affected = (...changed: readonly string[]) => affectedTests(changed, Object.keys(FILES), (path) => FILES[path]!);

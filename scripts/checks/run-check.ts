@@ -1,4 +1,5 @@
 import { mkdir, readFile, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { AppError } from '../../src/errors/app-error.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import type { Check, VitestCheck } from './check.ts';
@@ -31,7 +32,7 @@ async function runCommand(name: string, [program, ...args]: readonly [string, ..
 
 async function runVitest({ name, vitestProject, files = [], env }: VitestCheck, signal: AbortSignal): Promise<Counts> {
   const file = `${REPORTS}/${name}.json`;
-  await mkdir(REPORTS, { recursive: true });
+  await mkdir(dirname(file), { recursive: true });
   await rm(file, { force: true });
   const exitCode = await stream(name, ['node_modules/.bin/vitest', 'run', '--project', vitestProject, '--passWithNoTests', ...files], signal, {
     ...env,

@@ -52,17 +52,17 @@ function notRun(name: string, why: string): CheckResult {
   return { name, passed: 0, failed: 1, seconds: 0, why };
 }
 
-/** The last line is `N passed, N failed` over all checks. The exit code is 1 if any failed. */
+/** The last line is `N passed, N failed, N skipped` over all checks. The exit code is 1 if any failed. */
 export function summarise(results: readonly CheckResult[]): void {
   console.log('');
   const width = Math.max(0, ...results.map(({ name }) => name.length));
-  for (const { name, passed, failed, seconds, why } of results) {
-    console.log(
-      `${name.padEnd(width)}${passed.toString().padStart(7)} passed${failed.toString().padStart(5)} failed${seconds.toFixed(1).padStart(9)} s${why === undefined ? '' : `   ${why}`}`,
-    );
+  for (const { name, passed, failed, skipped = 0, seconds, why } of results) {
+    const counts = Object.entries({ passed, failed, skipped }).map(([word, count]) => `${String(count).padStart(6)} ${word}`);
+    const reason = why === undefined ? '' : `   ${why}`;
+    console.log(`${name.padEnd(width)}${counts.join('')}${seconds.toFixed(1).padStart(9)} s${reason}`);
   }
   for (const { name, failures = [] } of results) for (const failure of failures) console.log(`FAILED [${name}] ${failure}`);
-  const total = (key: 'passed' | 'failed'): number => results.reduce((sum, result) => sum + result[key], 0);
+  const total = (key: 'passed' | 'failed' | 'skipped'): number => results.reduce((sum, result) => sum + (result[key] ?? 0), 0);
   process.exitCode = total('failed') === 0 ? 0 : 1;
-  console.log(`${total('passed')} passed, ${total('failed')} failed`);
+  console.log(`${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`);
 }

@@ -1,18 +1,86 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Check } from './check.ts';
+import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
+import type { Check, VitestCheck } from './check.ts';
+import { ensureRelease } from './tiers.ts';
+import type { Tier } from './tiers.ts';
 
-/** The lab from which most soak tests start. See `test/lab-support/saved-cluster.ts`. */
+/** The lab from which tests with default settings start. See `test/lab-support/saved-cluster.ts`. */
 export const SAVED_LAB_NAME = 'kwsaved';
 
-/** These use the cluster of the end-to-end tests. The others have their own labs, and need not wait for its deployment. */
-const ON_THE_SHARED_CLUSTER: ReadonlySet<string> = new Set(['01-cut', '02-killed-join', '03-renewal', '03-slow-node', '04-audit']);
+interface Needs {
+  /** Releases of Kubernetes to build, besides the default one. */
+  readonly releases?: readonly string[];
+  /** QEMU. */
+  readonly vm?: true;
+  /** A new cluster with the settings of the end-to-end tests. */
+  readonly sharedCluster?: true;
+}
 
-/** One check for each file of `test/soak`, so that an interruption loses only the file that runs. */
-export function soakFiles(): readonly Check[] {
-  const files = readdirSync(join(import.meta.dirname, '../../test/soak')).filter((file) => file.endsWith('.test.ts'));
-  return files.sort().map((file) => {
+/** What a long test needs besides a lab and the default release. Most tests need no line here. */
+export const NEEDS: Readonly<Record<string, Needs>> = {
+  'access/api-access': { releases: ['1.36.8'] },
+  'adopt/kubespray': { releases: ['1.37.3'] },
+  'audit/corruptions': { sharedCluster: true },
+  'charts/lifecycle': { releases: ['1.36.8'] },
+  'charts/presets': { vm: true },
+  'interruptions/killed-join': { sharedCluster: true },
+  'network/ipvs': { vm: true },
+  'outages/power-cut': { sharedCluster: true },
+  'releases/catalogue': { releases: knownVersions() },
+  'releases/first-release': { releases: ['1.36.8'] },
+  'releases/other-releases': { releases: knownVersions() },
+  'systems/lab-machines': { vm: true },
+  'systems/virtual-machine': { vm: true },
+  'upgrade/edited-coredns': { releases: ['1.36.8'] },
+  'upgrade/patch-and-minor': { releases: ['1.36.8', '1.37.3'] },
+  'upgrade/troubled': { releases: ['1.37.3'] },
+  'upgrade/two-minors': { releases: ['1.35.12', '1.36.8', '1.37.3'] },
+  'upgrade/workloads': { releases: ['1.37.3'] },
+};
+
+/** Every point of the crash sweep, and many cases of the planners' properties. `make test` takes only a few. */
+const sweep: VitestCheck = { name: 'simulation/sweep', vitestProject: 'unit', files: ['src/'], env: { KUBEWRIGHT_SWEEP: 'all' } };
+
+/** `make test` skips the releases that are not in the cache. */
+const catalogue: VitestCheck = { name: 'releases/catalogue', vitestProject: 'artifacts', files: ['test/artifacts/releases.test.ts'] };
+
+/** Each file `test/soak/TOPIC/NAME.test.ts` is the check `TOPIC/NAME`, so that an interruption loses only one file. */
+function soakChecks(): readonly VitestCheck[] {
+  const paths = readdirSync(join(import.meta.dirname, '../../test/soak'), { recursive: true, encoding: 'utf8' });
+  const files = paths.filter((path) => path.endsWith('.test.ts')).sort();
+  const ofFiles = files.map((file): VitestCheck => {
     const name = file.replace('.test.ts', '');
-    return { name, vitestProject: 'soak', files: [`test/soak/${file}`], env: { KUBEWRIGHT_TEST_ALONE: ON_THE_SHARED_CLUSTER.has(name) ? '0' : '1' } };
+    const env = { KUBEWRIGHT_TEST_ALONE: NEEDS[name]?.sharedCluster ? '0' : '1' };
+    return { name, vitestProject: 'soak', files: [`test/soak/${file}`], env };
   });
+  return [sweep, catalogue, ...ofFiles];
+}
+
+const topicOf = (name: string): string => name.split('/')[0] ?? name;
+
+/** The names of the long tests of a topic, of one test, or of all. Empty for an unknown word. */
+export function soakNames(wanted?: string): readonly string[] {
+  const names = soakChecks().map(({ name }) => name);
+  return names.filter((name) => wanted === undefined || wanted === name || wanted === topicOf(name));
+}
+
+export function soakTopics(): readonly string[] {
+  return [...new Set(soakNames().map(topicOf))].sort();
+}
+
+/** The tiers that run these tests, and prepare only what they need. */
+export function soakTiers(names: readonly string[]): readonly Tier[] {
+  const checks = soakChecks().filter(({ name }) => names.includes(name));
+  const ofProject = (project: string): readonly Check[] => checks.filter(({ vitestProject }) => vitestProject === project);
+  const needs = checks.filter((check) => check !== sweep).map(({ name }) => NEEDS[name] ?? {});
+  const versions = new Set(needs.flatMap(({ releases = [] }) => [defaultVersion, ...releases]));
+  const preparations = [...versions].map(ensureRelease);
+  if (needs.some(({ vm }) => vm)) preparations.push({ name: 'install QEMU', command: ['scripts/setup.sh', 'vm'] });
+  return [
+    { name: 'sweep', atOnce: 1, checks: ofProject('unit') },
+    { name: 'ready', atOnce: 1, blocking: true, checks: preparations },
+    { name: 'artifacts', atOnce: 1, checks: ofProject('artifacts') },
+    { name: 'soak', atOnce: 1, onTheLab: true, checks: ofProject('soak') },
+  ];
 }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runProgram } from '../../src/process/run-program.ts';
 import { SoakRecord } from './soak-record.ts';
 
-const NAMES = ['01-cut', '02-kill'];
+const NAMES = ['outages/cut', 'deploy/kill'];
 let root = '';
 
 const git = (...args: readonly string[]) => runProgram('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root });
@@ -29,40 +29,46 @@ beforeEach(async () => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 it('continues with what has not passed, and starts again after a finished run', async () => {
-  await ends('01-cut');
-  await ends('02-kill', 1);
-  expect(await pending()).toEqual(['02-kill']);
-  (await SoakRecord.open(root)).finish();
+  await ends('outages/cut');
+  await ends('deploy/kill', 1);
+  expect(await pending()).toEqual(['deploy/kill']);
+  (await SoakRecord.open(root)).finish(NAMES);
   expect(await pending()).toEqual(NAMES);
 });
 
+it('keeps the progress of other topics when one is finished', async () => {
+  for (const name of NAMES) await ends(name);
+  (await SoakRecord.open(root)).finish(['deploy/kill']);
+  expect(await pending()).toEqual(['deploy/kill']);
+});
+
 it('starts again after a change of the code, but not of a page', async () => {
-  await ends('01-cut');
+  await ends('outages/cut');
   write('README.md', 'new');
-  expect(await pending()).toEqual(['02-kill']);
+  expect(await pending()).toEqual(['deploy/kill']);
   write('new.ts', 'new');
   expect(await pending()).toEqual(NAMES);
 });
 
 it('counts passes with the given commit and later ones', async () => {
-  await ends('01-cut');
+  await ends('outages/cut');
   await commit('second');
-  await ends('02-kill');
+  await ends('deploy/kill');
   await commit('third');
-  expect([await pending('HEAD~2'), await pending('HEAD~1'), await pending('HEAD')]).toEqual([[], ['01-cut'], NAMES]);
+  expect([await pending('HEAD~2'), await pending('HEAD~1'), await pending('HEAD')]).toEqual([[], ['outages/cut'], NAMES]);
 });
 
 it('forgets a pass after a later failure', async () => {
-  await ends('01-cut');
+  await ends('outages/cut');
   await commit('second');
-  await ends('01-cut', 1);
+  await ends('outages/cut', 1);
   expect(await pending('HEAD~1')).toEqual(NAMES);
 });
 
 it('continues with changes that are not committed, but credits no commit with them', async () => {
   write('code.ts', 'edited');
-  await ends('01-cut');
-  expect(await pending()).toEqual(['02-kill']);
+  await ends('outages/cut');
+  expect(await pending()).toEqual(['deploy/kill']);
   write('code.ts', 'first');
   expect(await pending('HEAD')).toEqual(NAMES);
 });
@@ -70,13 +76,13 @@ it('continues with changes that are not committed, but credits no commit with th
 it('drops the result of a check during which the code was edited', async () => {
   const record = await SoakRecord.open(root);
   write('code.ts', 'edited');
-  await record.note({ name: '01-cut', failed: 0, seconds: 1 });
+  await record.note({ name: 'outages/cut', failed: 0, seconds: 1 });
   write('code.ts', 'first');
   expect(await pending('HEAD')).toEqual(NAMES);
 });
 
 it('names a damaged record', async () => {
-  await ends('01-cut');
+  await ends('outages/cut');
   write('bench/results/soak.json', '<<<<<<< HEAD');
   await expect(pending()).rejects.toThrow('bench/results/soak.json is damaged');
 });

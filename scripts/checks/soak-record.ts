@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { changedSince, commitOf, digestOf, isSince } from './checkout.ts';
@@ -54,9 +54,9 @@ export class SoakRecord {
     this.#write(HISTORY, Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))));
   }
 
-  /** The next run starts from the beginning. */
-  finish(): void {
-    rmSync(join(this.#root, PROGRESS), { force: true });
+  /** The next run of these checks starts from the beginning. */
+  finish(names: readonly string[]): void {
+    this.#write(PROGRESS, { code: this.#code, passed: this.#progress().filter((name) => !names.includes(name)) });
   }
 
   #progress(): readonly string[] {

@@ -1,6 +1,5 @@
-import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
+import { defaultVersion } from '../../src/catalogue/catalogue.ts';
 import type { Check } from './check.ts';
-import { soakFiles } from './soak-files.ts';
 
 /** Checks that belong together. Tiers run one after the other, the checks of a tier at most `atOnce` at a time. */
 export interface Tier {
@@ -44,39 +43,20 @@ const fast: Tier = {
   ],
 };
 
+/** Builds the programs and images of a release that the cache lacks. */
+export function ensureRelease(version: string): Check {
+  return { name: `artifacts ensure ${version}`, command: ['bin/kubewright', 'artifacts', 'ensure', '--source', 'go', '--kubernetes', version] };
+}
+
 /** The tests use artifacts that are built from Go modules. Builds those that are missing in the cache, which takes a quarter of an hour the first time. */
 const ready: Tier = {
   name: 'ready',
   atOnce: 1,
   blocking: true,
-  checks: [{ name: 'artifacts ensure', command: ['bin/kubewright', 'artifacts', 'ensure', '--source', 'go', '--kubernetes', defaultVersion] }],
-};
-/** Every release of the catalogue. Parts that they share are built once. */
-const readyAll: Tier = {
-  ...ready,
-  checks: knownVersions().map((version) => ({
-    name: `artifacts ensure ${version}`,
-    command: ['bin/kubewright', 'artifacts', 'ensure', '--source', 'go', '--kubernetes', version],
-  })),
+  checks: [ensureRelease(defaultVersion)],
 };
 const artifacts: Tier = { name: 'artifacts', atOnce: 1, checks: [{ name: 'artifacts', vitestProject: 'artifacts' }] };
 const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2e', vitestProject: 'e2e' }] };
-/**
- * Tests that take too long for `make test`, or need long runs to show problems:
- * - power cuts of each control plane, kills, slow nodes and renewals
- * - all corruptions of a running cluster (e2e has one), and kubeadm's own leaks
- * - five control planes, and the story of the shared address (docs/story.md)
- * - each kind of action, compared with its own prediction
- * - machines without a network, the other releases of the catalogue, and measurements
- */
-const soak: Tier = { name: 'soak', atOnce: 1, onTheLab: true, checks: soakFiles() };
-
-/** Every point of the crash sweep, and many cases of the planner's properties. The fast tier takes only a few of them. */
-const sweep: Tier = {
-  name: 'sweep',
-  atOnce: 1,
-  checks: [{ name: 'sweep', command: ['env', 'KUBEWRIGHT_SWEEP=all', bin('vitest'), 'run', '--project', 'unit', 'src/sim', 'src/planners'] }],
-};
 
 /** The tiers that `make test-fast` and `make test` run. */
 export const suites = {
@@ -85,8 +65,6 @@ export const suites = {
 } as const satisfies Record<string, readonly Tier[]>;
 
 export type SuiteName = keyof typeof suites;
-
-export const soakTiers: readonly Tier[] = [sweep, readyAll, artifacts, soak];
 
 /** The checks of `make test-changed`. Without files, each of these programs would take all files. */
 export function changedTier(files: readonly string[], tests: readonly string[]): Tier {

@@ -21,7 +21,8 @@ describe('vitestCounts', () => {
     ['a file whose hook fails after its tests', report(['failed', 'passed']), 1, { passed: 1, failed: 1, failures: ['0.test.ts'] }],
     ['an error outside of tests', report(['passed', 'passed']), 1, { passed: 1, failed: 1, why: 'vitest ended with exit code 1 although no test failed' }],
     ['no test', report(), 0, { passed: 0, failed: 1, why: 'there is no test to run' }],
-    ['skipped tests alone', report(['passed', 'skipped']), 0, { passed: 0, failed: 1, why: 'there is no test to run' }],
+    ['skipped tests alone', report(['passed', 'skipped']), 0, { passed: 0, failed: 1, skipped: 1, why: 'there is no test to run' }],
+    ['tests that did not run', report(['passed', 'passed', 'skipped', 'pending', 'todo']), 0, { passed: 1, failed: 0, skipped: 3 }],
     ['a crash', undefined, 137, { passed: 0, failed: 1, why: 'vitest ended with exit code 137 and left no report' }],
     ['a crash while it wrote', '{"testResults": [', 1, { passed: 0, failed: 1, why: 'vitest ended with exit code 1 and left no report' }],
   ])('counts %s', (_what, text, exitCode, counts) => {

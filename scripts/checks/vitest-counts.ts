@@ -20,6 +20,8 @@ const LONGEST_LINE = 300;
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
+  /** Tests that did not run. Absent if there are none. */
+  readonly skipped?: number;
   /** The reason for a failure that no single test reports. */
   readonly why?: string;
   /** Each failed test, and each file that failed outside of its tests, as `FILE > TEST` with the start of its message in the lines below. */
@@ -33,7 +35,10 @@ export interface Counts {
 export function vitestCounts(report: string | undefined, exitCode: number): Counts {
   const parsed = parseReport(report);
   if (parsed === undefined) return { passed: 0, failed: 1, why: `vitest ended with exit code ${exitCode} and left no report` };
-  const passed = parsed.testResults.reduce((sum, file) => sum + file.assertionResults.filter((test) => test.status === 'passed').length, 0);
+  const tests = parsed.testResults.flatMap(({ assertionResults }) => assertionResults);
+  const passed = tests.filter(({ status }) => status === 'passed').length;
+  const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed').length;
+  const counted = { passed, ...(skipped > 0 && { skipped }) };
   const failures = parsed.testResults.flatMap(({ name, status, message = '', assertionResults }) => {
     const file = relative('.', name);
     const failed = assertionResults
@@ -41,10 +46,10 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
       .map(({ fullName, failureMessages = [] }) => withCause(`${file} > ${fullName}`, failureMessages.join('\n')));
     return failed.length === 0 && status === 'failed' ? [withCause(file, message)] : failed;
   });
-  if (failures.length > 0) return { passed, failed: failures.length, failures };
-  if (exitCode !== 0) return { passed, failed: 1, why: `vitest ended with exit code ${exitCode} although no test failed` };
-  if (passed === 0) return { passed, failed: 1, why: 'there is no test to run' };
-  return { passed, failed: 0 };
+  if (failures.length > 0) return { ...counted, failed: failures.length, failures };
+  if (exitCode !== 0) return { ...counted, failed: 1, why: `vitest ended with exit code ${exitCode} although no test failed` };
+  if (passed === 0) return { ...counted, failed: 1, why: 'there is no test to run' };
+  return { ...counted, failed: 0 };
 }
 
 function withCause(failure: string, message: string): string {

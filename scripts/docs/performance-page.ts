@@ -41,15 +41,19 @@ const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.o
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
 const addonPlan = z.object({ wallMs: z.number(), roundTrips: z.number() });
 const addonFigures = z.object({ addons: z.number(), runs: z.number(), unchanged: addonPlan, changed: addonPlan });
+const auditFigures = z.object({ machines: z.number(), seconds: z.array(z.number()), preflightSeconds: z.array(z.number()).optional() });
+const demoFigures = z.object({ coldSeconds: z.number(), warmSeconds: z.number() });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
 
-/** `docs/performance.md`: one table with the medians of the latest measurements. */
+/** `docs/performance.md`: one table with the latest measurements. */
 export function performancePage(): string {
   const found = [
     ...read('floor', floorFigures, floor),
     ...read('nodes', nodeFigures, nodes),
     ...read('upgrade', upgradeFigures, upgrade),
     ...read('lab-sizes', sizeFigures, labSizes),
+    ...read('audit', auditFigures, audit),
+    ...read('demo', demoFigures, demo),
     ...read('sharing', sharingFigures, sharing),
     ...read('plan-size', planFigures, planSize),
     ...read('drains', drainFigures, drains),
@@ -57,12 +61,13 @@ export function performancePage(): string {
     ...read('start-up', startFigures, startUp),
   ];
   const table = markdownTable(
-    ['what', 'median', 'runs', 'method'],
+    ['what', 'result', 'runs', 'method'],
     found.flatMap(({ name, rows }) => rows.map(({ what, median, runs }) => [what, median, String(runs), name])),
   );
   return `${[
     '# Performance',
     'Generated from `bench/results/` by `make generate`: do not edit.',
+    'A result of several runs is their median. A result of one run says nothing about the spread.',
     table,
     '## Method',
     '`make bench` measures on a host with 2 cores, which also runs all lab machines. Clusters have the default settings. Programs and images are in the cache. Changes run with `--no-verify`: add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
@@ -96,7 +101,7 @@ function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
   return {
     rows: [
       row('create a cluster of 4 nodes', column(rounds, 'applySeconds')),
-      row('the same with a plain script', column(rounds, 'floorSeconds')),
+      row('create it with a plain script', column(rounds, 'floorSeconds')),
       row('memory of `apply` on the workstation', column(rounds, 'applyMemoryMb'), 'MB'),
       row('`verify`', column(rounds, 'verifySeconds')),
       row('`plan`', column(rounds, 'planSeconds')),
@@ -121,7 +126,7 @@ function nodes({ rounds }: z.infer<typeof nodeFigures>): Measurement {
 
 function upgrade({ from, to, rounds }: z.infer<typeof upgradeFigures>): Measurement {
   return {
-    rows: [row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')), row('the same with a plain script', column(rounds, 'scriptSeconds'))],
+    rows: [row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')), row('upgrade them with a plain script', column(rounds, 'scriptSeconds'))],
     method: 'Three control planes and two workers. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
   };
 }
@@ -135,6 +140,19 @@ function labSizes({ clusters }: z.infer<typeof sizeFigures>): Measurement {
       .filter(({ isVerified }) => isVerified)
       .map(({ workers, megabits, applySeconds }) => row(`create a cluster of ${workers + 3} nodes${megabits === undefined ? '' : ` over ${megabits} Mbit/s`}`, [applySeconds])),
     method: `Only \`apply\`, with three control planes, from bare machines.${overload}`,
+  };
+}
+
+function audit({ machines, seconds, preflightSeconds }: z.infer<typeof auditFigures>): Measurement {
+  const rows = [row(`\`audit\` of ${machines} control planes`, seconds)];
+  if (preflightSeconds !== undefined) rows.push(row(`preflight of ${machines} bare machines`, preflightSeconds));
+  return { rows, method: 'The audit reads a healthy cluster through one of its nodes, without a cluster file.' };
+}
+
+function demo({ coldSeconds, warmSeconds }: z.infer<typeof demoFigures>): Measurement {
+  return {
+    rows: [row('`make demo` with empty caches', [coldSeconds]), row('`make demo` with full caches', [warmSeconds])],
+    method: 'Both include the lab and `verify`. With empty caches, it builds Kubernetes from Go modules.',
   };
 }
 

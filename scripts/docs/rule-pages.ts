@@ -53,7 +53,7 @@ export function rulePages(): Readonly<Record<string, () => string>> {
 /** Names of programs and files keep their lower case. */
 const NAMES = /^(?:kube|etcd|containerd|systemd|cgroup|cloud-init|super-admin\.conf|--)/;
 
-const sentence = (text: string): string => `${NAMES.test(text) ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}`}.`;
+export const sentence = (text: string): string => `${NAMES.test(text) ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}`}.`;
 
 const noteOf = ({ source }: RuleSet): string => `Generated from \`${source}\` by \`make generate\`: do not edit.`;
 

@@ -5,7 +5,7 @@ import { argumentsOf, codeSpans, pages, readRepository, runnableLines } from './
 
 const named = pages().flatMap((page) => [...runnableLines(page), ...codeSpans(page)]);
 const commandLines = unique(named.flatMap((command) => argumentsOf('kubewright', command.line)?.join(' ') ?? []));
-const targets = unique(named.flatMap(({ line }) => argumentsOf('make', line) ?? []));
+const targets = unique(named.flatMap(({ line }) => argumentsOf('make', line)?.filter((word) => !word.includes('=')) ?? []));
 
 /** A valid command line either prints help, or starts to load its command, which the bench rejects. */
 async function understood(line: string): Promise<string> {

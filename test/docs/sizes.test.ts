@@ -4,7 +4,7 @@ import { pages, readRepository } from './documents.ts';
 const MAX_WORDS = 2000;
 const MAX_LIMITS = 20;
 /** Generated references, in which people look things up. */
-const GENERATED = /^docs\/(cluster-file\.md|commands\.md|errors\.md|rules\/)/;
+const GENERATED = /^docs\/(cluster-file\.md|commands\.md|errors\.md|support\.md|verify-codes\.md|rules\/)/;
 
 it.each(pages().filter(({ path }) => !GENERATED.test(path)))('$path is short enough to read', ({ text }) => {
   expect(text.trim().split(/\s+/).length, 'words, as `wc -w` counts them. Give each task or topic its own page').toBeLessThanOrEqual(MAX_WORDS);

@@ -4,20 +4,16 @@ import type { Audited } from '../lab-support/audit.ts';
 import { corruptionTests } from '../lab-support/corruptions/corruption-tests.ts';
 import { corruptionNamed } from '../lab-support/corruptions/corruptions.ts';
 import { fileListing, listingChanges } from '../lab-support/file-listing.ts';
-import { hostPace } from '../lab-support/host-pace.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { processStarts } from '../lab-support/process-starts.ts';
 import { untilPodsSettled } from '../lab-support/settled-pods.ts';
 import { isControlPlane, sharedCluster } from '../lab-support/shared-cluster.ts';
 import type { SharedCluster } from '../lab-support/shared-cluster.ts';
 
-const IN_SECONDS = 5;
-
-/** On a healthy cluster of kubewright, the audit finds nothing, changes nothing and ends soon. `make soak` also tests five control planes. */
+/** On a healthy cluster of kubewright, the audit finds nothing and changes nothing. `make soak` also tests five control planes. */
 describe('the audit of a healthy cluster of ours', () => {
   let cluster: SharedCluster;
   let seen: Audited;
-  let seconds: readonly number[];
   let files: readonly (readonly [machine: string, changes: readonly string[]])[];
   let starts: { readonly before: ReadonlyMap<string, readonly string[]>; readonly after: ReadonlyMap<string, readonly string[]> };
 
@@ -30,16 +26,11 @@ describe('the audit of a healthy cluster of ours', () => {
     const after = await askEach(machines, fileListing);
     files = machines.map(({ name }) => [name, listingChanges(before.files.get(name)!, after.get(name)!)]);
     starts = { before: before.starts, after: await askEach(machines, processStarts) };
-    seconds = [seen.seconds, (await auditedFrom(machines[0]!)).seconds, (await auditedFrom(machines[0]!)).seconds];
-    console.log(`audit of ${machines.length} machines: ${seconds.map((each) => each.toFixed(1)).join(', ')} s`);
   });
 
   it('finds nothing, and has seen everything', () => expect({ exitCode: seen.exitCode, ...seen.report }).toMatchObject({ exitCode: 0, ok: true, findings: [], unknown: [] }));
 
   it('finds the same with the cluster file', async () => expect((await audited(['-f', cluster.clusterFile])).report).toEqual(seen.report));
-
-  // Takes the fastest of three runs, because the host may be busy with other work.
-  it(`takes less than ${IN_SECONDS} s, on a slower host in proportion`, () => expect(Math.min(...seconds)).toBeLessThan(IN_SECONDS * hostPace()));
 
   it('writes no file on any machine', () => expect(files).toEqual(cluster.machines.map(({ name }) => [name, []])));
 

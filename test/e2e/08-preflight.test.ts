@@ -9,7 +9,7 @@ import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/
 import type { Machine } from '../lab-support/test-lab.ts';
 import { inflict, machineState } from '../lab-support/unfit-machines.ts';
 
-/** A short version of `test/soak/04-preflight.test.ts`. */
+/** A short version of `test/soak/preflight/unfit-machines.test.ts`. */
 describe('two machines, one of them not fit', () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');

@@ -2,10 +2,10 @@ import type { Action } from '../../src/actions/action.ts';
 
 type Kind = Action['kind'];
 
-/** Kinds that `07-actions` runs in addition to those of a deployment: the repair of a join, and labels. */
+/** Kinds that `deploy/actions` runs in addition to those of a deployment: the repair of a join, and labels. */
 export const KINDS_AFTER_DEPLOYMENT: readonly Kind[] = ['kubeadm-reset', 'member-absent', 'node-absent', 'node-settings', 'token-create'];
 
-/** Kinds that `07-actions` does not compare with their predictions, by the work that needs them. */
+/** Kinds that `deploy/actions` does not compare with their predictions, by the work that needs them. */
 const BY_WORK: Readonly<Record<string, readonly Kind[]>> = {
   'kernel modules, which lab machines share with their host': ['module'],
   adoptions: [

@@ -43,7 +43,7 @@ const LINES_TOLD = 10;
 /** The cluster as it was deployed, also if that failed. */
 export function deployedCluster(): SharedCluster {
   const cluster = inject('sharedCluster') as SharedCluster | undefined;
-  if (cluster === undefined) throw new Error('this test needs the shared cluster: run it without KUBEWRIGHT_TEST_ALONE, and list a soak test in scripts/checks/soak-files.ts');
+  if (cluster === undefined) throw new Error('this test needs the shared cluster: run it without KUBEWRIGHT_TEST_ALONE, and list a long test in scripts/checks/soak-files.ts');
   return cluster;
 }
 

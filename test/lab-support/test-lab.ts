@@ -49,9 +49,6 @@ export const HOSTILE_LAB: TestLab = { name: 'kwhostile', subnet: '10.88.245.0/24
 /** For a cluster in which things are deleted, stopped and filled. */
 export const DAMAGE_LAB: TestLab = { name: 'kwdamage', subnet: '10.88.247.0/24', controlPlanes: 1, workers: 2 };
 
-/** For the replacement of the key that encrypts Secrets. */
-export const KEY_LAB: TestLab = { name: 'kwkeys', subnet: '10.88.246.0/24', controlPlanes: 2, workers: 0 };
-
 /** Three of its four control planes are nodes. The fourth takes the place of one of them while clients use the cluster. */
 export const CLIENT_LAB: TestLab = { name: 'kwclient', subnet: '10.88.252.0/24', controlPlanes: 4, workers: 2 };
 

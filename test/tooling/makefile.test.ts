@@ -6,7 +6,7 @@ import type { ProgramResult } from '../../src/process/run-program.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 
 const root = join(import.meta.dirname, '../..');
-const COUNT = '3 passed, 1 failed';
+const COUNT = '3 passed, 1 failed, 2 skipped';
 
 describe('the Makefile', () => {
   let checkout = '';

@@ -1,0 +1,18 @@
+import { verifyRules } from '../../src/rules/verify/verify-rules.ts';
+import { compareStrings } from '../../src/util/canonical-json.ts';
+import { sentence } from './rule-pages.ts';
+
+/** `docs/verify-codes.md`: a section for each rule of `verify`. */
+export function verifyCodesPage(): string {
+  const rules = verifyRules.toSorted((a, b) => compareStrings(a.code, b.code));
+  const sections = rules.flatMap(({ code, severity, grades, title, why, fix }) => {
+    const exceptions = grades === undefined ? '' : ` ${sentence(grades)}`;
+    return [`## \`${code}\``, `${sentence(title)} ${sentence(why)}`, `Severity: ${severity}.${exceptions}`, `**What to do.** ${sentence(fix)}`];
+  });
+  const head = [
+    '# Codes of `kubewright verify`',
+    'Generated from the rules by `make generate`: do not edit.',
+    'Each finding of [`verify`](verify.md) has one of these codes. It may name a more exact cause and fix.',
+  ];
+  return `${[...head, ...sections].join('\n\n')}\n`;
+}
