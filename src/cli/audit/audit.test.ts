@@ -125,7 +125,8 @@ describe('audit --explain', () => {
         --fix:    repairs it
       "
     `);
-    expect(ruleSchema.parse(JSON.parse((await runOnBench(['audit', '--explain', rule.code, '-o', 'json'], { verbs })).stdout))).toEqual(rule);
+    const asJson = await runOnBench(['audit', '--explain', rule.code, '-o', 'json'], { verbs });
+    expect(ruleSchema.parse(JSON.parse(asJson.stdout))).toEqual({ ...rule, isRepaired: true, isMended: true });
   });
 
   it('knows no other code', async () => {
