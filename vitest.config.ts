@@ -61,6 +61,7 @@ export default defineConfig({
             'scripts/**/*.test.ts',
             'test/docs/**/*.test.ts',
             'test/first-release/**/*.test.ts',
+            'test/released/**/*.test.ts',
             'test/tooling/**/*.test.ts',
             'test/types/**/*.test.ts',
             'test/lab-support/**/*.test.ts',
