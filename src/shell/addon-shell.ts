@@ -67,18 +67,32 @@ patiently() {
 }`;
 }
 
+const NAMESPACED_CONFIG = { shell: '"$KW_IN/kubeconfig"' };
+
 /**
- * Shell function `list_applied`. It lists the objects that the step has applied in `$KW_IN/listing`, once. The actions have put them into `$KW_IN/applied.*`. Helm's
- * manifests leave out the namespace of the release, and kubectl's flag for it would reject objects of other namespaces.
+ * Writes the kubeconfig for `namespacedKubectl`. Helm's manifests leave out the namespace of the release, and kubectl's
+ * flag for it would reject objects of other namespaces.
+ */
+export function namespacedConfigShell(namespace: string): string {
+  const words = ['--kubeconfig', NAMESPACED_CONFIG, 'config', 'set-context', '--current', `--namespace=${namespace}`];
+  const copy = `cp ${ADMIN_KUBECONFIG} ${NAMESPACED_CONFIG.shell}`;
+  return `(umask 077; ${copy} && ${command('command', 'kubectl', ...words)} > /dev/null)`;
+}
+
+export function namespacedKubectl(...words: readonly string[]): string {
+  return kubectl('--kubeconfig', NAMESPACED_CONFIG, { shell: `--request-timeout=${limit(60)}s` }, ...words);
+}
+
+/**
+ * Shell function `list_applied`. It lists the objects that the step has applied in `$KW_IN/listing`, once. The actions
+ * have put them into `$KW_IN/applied.*`.
  */
 export function listAppliedShell(namespace: string): string {
-  const config = { shell: '"$KW_IN/kubeconfig"' };
   return `list_applied() {
   [ ! -e "$KW_IN/listing" ] || return 0
-  (umask 077; cp ${ADMIN_KUBECONFIG} ${config.shell})
-  ${command('command', 'kubectl', '--kubeconfig', config, 'config', 'set-context', '--current', `--namespace=${namespace}`)} > /dev/null
+  ${namespacedConfigShell(namespace)}
   for applied in "$KW_IN"/applied.*; do
-    ! grep -qs '^[^#-]' "$applied" || ${kubectl('--kubeconfig', config, { shell: `--request-timeout=${limit(60)}s` }, ...LISTING)} < "$applied"
+    ! grep -qs '^[^#-]' "$applied" || ${namespacedKubectl(...LISTING)} < "$applied"
   done > "$KW_IN/listing"
 }`;
 }

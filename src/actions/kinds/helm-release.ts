@@ -1,6 +1,8 @@
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { HELM_SHELL, patientShell, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
+import type { Deletable } from '../../shell/helm-guard-shell.ts';
+import { helmGuardShell } from '../../shell/helm-guard-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -24,6 +26,7 @@ export interface HelmReleaseAction extends OfRelease {
   readonly forces: boolean;
   /** Helm may take objects that exist without the release, and a pending revision of somebody else may be dropped. */
   readonly takesOver: boolean;
+  readonly deletable: Deletable;
   /** A kustomization that removes ignored fields from the objects. */
   readonly withoutIgnored?: string;
 }
@@ -73,6 +76,10 @@ function recoverShell({ release, namespace, takesOver }: HelmReleaseAction): str
 }`;
 }
 
+/** After `recover`: the revision that Helm compares with. That is the last deployed one, or else the last one. */
+const BASE_REVISION = String.raw`$(printf '%s\n' "$all" | sort -n |
+  awk -v last=$((next - 1)) '$2 == "deployed" && $1 <= last { found = $1 } END { print (found ? found : last) }')`;
+
 /** Helm 4 takes a post-renderer only as a plugin. */
 function pluginShell(kustomization: string): string {
   const platformCommand = [{ command: 'sh', args: ['${HELM_PLUGIN_DIR}/run'] }];
@@ -100,9 +107,11 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
       HELM_SHELL,
       patientShell(namespace, deadlineSeconds),
       recoverShell(action),
+      helmGuardShell(action),
       ...(withoutIgnored === undefined ? [] : [pluginShell(withoutIgnored)]),
       `ln -f ${inputWords(chart)} "$KW_IN/chart.tgz"`,
-      `upgrade() { recover && ${command('helm', 'upgrade', '--install', release)} "$KW_IN/chart.tgz" ${command(...flags)} --labels ${labels} -f ${inputWords(values)} -f ${inputWords(secretValues)}; }`,
+      `release() { ${command('helm', 'upgrade', '--install', release)} "$KW_IN/chart.tgz" ${command(...flags)} --labels ${labels} -f ${inputWords(values)} -f ${inputWords(secretValues)} "$@"; }`,
+      `upgrade() { recover && keeps_to_plan "${BASE_REVISION}" release && release; }`,
       'patiently upgrade',
       `${command('helm', 'get', 'manifest', release, `--namespace=${namespace}`)} > "$KW_IN/applied.release"`,
     ];

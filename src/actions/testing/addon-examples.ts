@@ -29,7 +29,17 @@ export const addonExamples: readonly Action[] = [
   { kind: 'addon-objects', ...ofAddon, objects: EXAMPLE_BYTES, forces: false, crds: ['carts.example.com'] },
   { kind: 'addon-ready', ...ofAddon, workloads: [web] },
   { kind: 'addon-recorded', addon: 'shop', state: 'applied', about: EXAMPLE_ABOUT, digest: '0123' },
-  { kind: 'helm-release', ...ofRelease, chart: EXAMPLE_BYTES, values: EXAMPLE_BYTES, secretValues: EXAMPLE_BYTES, waits: true, forces: false, takesOver: false },
+  {
+    kind: 'helm-release',
+    ...ofRelease,
+    chart: EXAMPLE_BYTES,
+    values: EXAMPLE_BYTES,
+    secretValues: EXAMPLE_BYTES,
+    waits: true,
+    forces: false,
+    deletable: { uids: [], allowed: [] },
+    takesOver: false,
+  },
   { kind: 'helm-release-absent', ...ofRelease, crds: ['carts.example.com'] },
   { kind: 'images-released', images: ['registry.example.com/web:1'] },
 ];

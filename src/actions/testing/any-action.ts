@@ -87,6 +87,7 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     secretValues: bytes,
     waits: fc.boolean(),
     forces: fc.boolean(),
+    deletable: fc.record({ uids: fc.array(word), allowed: fc.array(word) }),
     takesOver: fc.boolean(),
     withoutIgnored: word,
   }),

@@ -10,7 +10,7 @@ import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plannedParts } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../artifacts/artifact-source.ts';
-import { addonsWithoutHooks } from '../consents/addon-consents.ts';
+import { addonsWithoutHooks, allowedDeletions } from '../consents/addon-consents.ts';
 import type { Purpose } from '../flow/purpose.ts';
 import type { Fleet } from '../look/observe-fleet.ts';
 import type { AddonPlan } from './plan-addons.ts';
@@ -54,6 +54,7 @@ export async function addonsForPlan(
     bundle: source.bundle,
     locked: lockedAddons,
     withoutHooks: addonsWithoutHooks(context.purpose),
+    allowedDeletions: allowedDeletions(context.purpose),
     comparisons: join(cacheRoot(), 'addons', 'compared'),
     workshop,
     onProgress,

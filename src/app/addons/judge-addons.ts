@@ -18,6 +18,8 @@ export interface Evidence {
   readonly live: LiveAddons;
   readonly dryRuns: ReadonlyMap<string, DryRun>;
   readonly isRunning: boolean;
+  /** The result of `allowedDeletions`. */
+  readonly allowedDeletions?: readonly string[] | undefined;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[] | undefined;
 }

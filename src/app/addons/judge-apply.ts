@@ -45,6 +45,8 @@ export interface ApplyContext {
   readonly about: AddonAbout;
   readonly needs: readonly string[];
   readonly isEarly: boolean;
+  /** The result of `allowedDeletions`. */
+  readonly allowedDeletions?: readonly string[] | undefined;
 }
 
 export const objectsOf = ({ first, others }: Rendering): readonly ApiObject[] => [...first, ...others];
@@ -181,6 +183,7 @@ function workOf({ inputs, record, release, rendering, state }: Rendered, judged:
     needs,
     isEarly,
     released: [],
+    allowedDeletions: context.allowedDeletions ?? [],
     pending: [...pending.values()],
     first: rendering.first.map(refOf),
     hasOthers: rendering.others.length > 0,

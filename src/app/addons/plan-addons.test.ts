@@ -8,7 +8,8 @@ import { fullImageName } from '../../model/image-name.ts';
 import { addonSlot } from '../../planners/entries/addon-work.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { addonsWithoutHooks, checkAddonConsents } from '../consents/addon-consents.ts';
+import { addonsWithoutHooks, allowedDeletions, checkAddonConsents } from '../consents/addon-consents.ts';
+import { parseConsent } from '../consents/consent-words.ts';
 import { checkConsents } from '../consents/check-consents.ts';
 import { PREVIEW } from '../flow/purpose.ts';
 import { backedUpFiles } from './backed-up-files.ts';
@@ -225,4 +226,11 @@ it.each([
 ])('says whether the preset of %s is untested', async (_name, isNetwork, notes) => {
   const [entry] = entriesOf(ONE, { 'a/x.yaml': CRD }).entries;
   expect((await plan([{ ...entry!, isPreset: true, isNetwork }])).changes[0]?.notes).toEqual(notes);
+});
+
+it('lets Helm delete more than the plan names only with a flag for each object', () => {
+  const named = ['delete-claims=shop/data', 'replace=shop/shop:reader'];
+  const allowed = ['delete-claims=shop', ...named].map(parseConsent);
+  expect(allowedDeletions({ kind: 'run', consents: { allowed } })).toEqual(named);
+  expect(() => parseConsent('swap-on=cp-1/data')).toThrow('write CODE');
 });

@@ -42,6 +42,8 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly builtIn: readonly Owner[];
   readonly architectures: readonly Architecture[];
   readonly encryptsSecrets: boolean;
+  /** The result of `allowedDeletions`. */
+  readonly allowedDeletions?: readonly string[] | undefined;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[];
   /** The folder where plans note that touched objects are still as the file has them. */
@@ -62,7 +64,7 @@ export interface AddonPlan {
  * more for a takeover. Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
-  const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, comparisons } = request;
+  const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } = request;
   const { signal } = workshop;
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
@@ -78,7 +80,7 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   for (const version of request.upgradesTo) await checkUpgrade(version, standings, live, request);
   const rendered = prepared.flatMap((each) => (each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }]));
   const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
-  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks });
+  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks, allowedDeletions });
   refuse(verdicts.flatMap(({ problems }) => problems));
   const unchanged = standings.filter(({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work));
   await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));

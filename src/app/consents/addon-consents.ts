@@ -17,6 +17,15 @@ export function addonsWithoutHooks(purpose: Purpose): readonly string[] {
   return purpose.kind === 'run' ? purpose.consents.allowed.flatMap(({ code, node }) => (code === 'skip-hooks' ? (node ?? []) : [])) : [];
 }
 
+/**
+ * The values of `--allow` that name one object, such as `delete-claims=shop/data`. A step asks for them if Helm would
+ * delete more than the plan has named. The flag for a whole add-on covers only the objects in the plan.
+ */
+export function allowedDeletions(purpose: Purpose): readonly string[] {
+  const given = purpose.kind === 'run' ? purpose.consents.allowed.filter(isOfAddon) : [];
+  return given.flatMap(({ code, node = '' }) => (node.includes('/') ? [`${code}=${node}`] : []));
+}
+
 const flagOf = ({ code, addon }: AddonConsent): string => `--allow ${code}=${addon}`;
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise returns the flags that it will need. */

@@ -54,7 +54,7 @@ function application(work: ApplyWork): readonly Action[] {
   ];
 }
 
-function release({ name, entry, isEarly, forces, takesOver, withoutIgnored }: ApplyWork): Action {
+function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, pruned, allowedDeletions }: ApplyWork): Action {
   return {
     kind: 'helm-release',
     release: name,
@@ -66,6 +66,7 @@ function release({ name, entry, isEarly, forces, takesOver, withoutIgnored }: Ap
     waits: entry.waits && !isEarly,
     forces,
     takesOver,
+    deletable: { uids: pruned.map(({ uid }) => uid), allowed: allowedDeletions },
     ...(withoutIgnored !== undefined && { withoutIgnored }),
   };
 }
