@@ -19,3 +19,18 @@ it.each([
 ])('removes a secret that is escaped for %s', (_form, text) => {
   expect(redacted(`sent ${text}.`, 'a"b&c/d e')).toBe('sent [redacted].');
 });
+
+it.each([
+  ["a'b9xyz", String.raw`'a\'b9xyz'`],
+  ['first row\nsecond', 'second'],
+  ['ab\ncd\nef', String.raw`"ab\\ncd\\nef"`],
+  ['a<b>c&d!', String.raw`a\u003cb\u003ec`],
+  ['hunter2-more', 'HUNTER2'],
+  ['hunter2-more', 'aHVudGVy...'],
+  ['!#$%&*+', '#$%&*'],
+  ['ali', '"ali"'],
+])('removes what a template has left of %j from output: %s', (secret, printed) => {
+  const redactor = new Redactor();
+  redactor.addTemplated(Buffer.from(secret));
+  expect(redactor.redactOutput(`value ${printed} is invalid`)).toBe('value [redacted] is invalid');
+});

@@ -1,3 +1,5 @@
+import { SecretFragments } from './secret-fragments.ts';
+
 const REDACTED = '[redacted]';
 /** Shorter values are not real secrets, and replacing them would make every line unreadable. */
 const SHORTEST_SECRET = 6;
@@ -10,12 +12,25 @@ const BASE64_ALIGNMENTS = [0, 1, 2] as const;
 export class Redactor {
   /** The longest first. A secret inside another one would otherwise leave the rest of that one. */
   #needles: readonly string[] = [];
+  readonly #fragments = new SecretFragments();
 
   /** Redacts the value, its random-looking parts, and its escaped and base64 forms from now on. */
   add(bytes: Uint8Array): void {
     const text = Buffer.from(bytes).toString('utf8');
     const needles = [text.trim(), ...escapedForms(text.trim()), ...randomParts(text), ...base64Forms(bytes), ...base64Forms(Buffer.from(text.trim()))];
     this.#needles = [...new Set([...this.#needles, ...needles])].filter(({ length }) => length >= SHORTEST_SECRET).sort((a, b) => b.length - a.length);
+  }
+
+  /** For a secret that passes through templates. `redactOutput` then removes its parts too. */
+  addTemplated(bytes: Uint8Array): void {
+    this.add(bytes);
+    this.#fragments.add(Buffer.from(bytes).toString('utf8'));
+  }
+
+  /** Only for what programs print. Names and IDs must stay, also if they share some characters with a secret. */
+  redactOutput(text: string): string {
+    const between = this.redact(text).split(REDACTED);
+    return between.map((part) => this.#fragments.replace(part, REDACTED)).join(REDACTED);
   }
 
   redact(text: string): string {

@@ -260,6 +260,15 @@ describe('slots', () => {
     expect(outcome.world.provided.every((bytes) => bytes.every((byte) => byte === 0))).toBe(true);
   });
 
+  it('redacts parts of a templated secret in output and errors, and keeps the names of steps', async () => {
+    const actions = doing({ fails: true, says: () => ["unknown anchor 'shop9xyz' referenced"] });
+    const given = new Map([[slotId('templated/shop/0'), Buffer.from('*shop9xyz')]]);
+    const { events, result } = await tryRun({ steps: [fakeStep('shop', { actions })], given });
+    expect(JSON.stringify(events)).not.toContain('9xyz');
+    expect(events).toContainEqual(expect.objectContaining({ type: 'action.output', step: 'shop' }));
+    expect(result.failed[0]?.error.details).toEqual(['unknown anchor [redacted] referenced']);
+  });
+
   it('never zeroes what a step that was left may still be sending', async () => {
     const outcome = await tryRun({ steps: [make, leak(false)], slots: [token], abortAtMs: 1500, hardAtMs: 1600 });
     expect(outcome.world.provided.map((bytes) => Buffer.from(bytes).toString())).toEqual([secret]);

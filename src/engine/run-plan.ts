@@ -1,4 +1,5 @@
 import type { Plan, Slot, SlotId } from '../plan/plan.ts';
+import { TEMPLATED_SLOTS } from '../plan/plan.ts';
 import type { Clock } from './clock.ts';
 import { systemClock } from './clock.ts';
 import type { RunEvent } from './events.ts';
@@ -49,7 +50,8 @@ export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G
   const outputs = new SlotStore();
   const isSecret = secretSlots(plan, options.slotsOf);
   for (const [slot, bytes] of options.given ?? []) {
-    if (isSecret(slot)) redactor.add(bytes);
+    if (slot.startsWith(TEMPLATED_SLOTS)) redactor.addTemplated(bytes);
+    else if (isSecret(slot)) redactor.add(bytes);
     outputs.provide(slot, bytes);
   }
   try {

@@ -106,7 +106,7 @@ function acceptEvent<A, G>(step: Step<A, G>, hostId: HostId, event: ActionEvent,
     case 'transfer.progressed':
       return context.emit({ ...of, ...event });
     case 'action.output':
-      return context.emit({ ...of, type: event.type, action: event.index, line: event.line });
+      return context.emit({ ...of, type: event.type, action: event.index, line: context.redactor.redactOutput(event.line) });
     case 'action.started': {
       const { type, index, ...about } = event;
       return context.emit({ ...of, type, action: index, ...about });

@@ -33,7 +33,7 @@ export class Run<A, G> {
   constructor(steps: readonly Step<A, G>[], context: RunContext<A, G>) {
     this.#context = { ...context, emit: (body) => this.#emitGuarded(context.emit, body) };
     const { emit, redactor, stop } = this.#context;
-    this.#board = new Scoreboard(steps, { emit, stop, redact: (text) => redactor.redact(text) });
+    this.#board = new Scoreboard(steps, { emit, stop, redactor });
   }
 
   async toEnd(): Promise<RunResult> {

@@ -1,6 +1,7 @@
 import { AppError } from '../errors/app-error.ts';
 import type { HostId } from '../plan/plan.ts';
 import type { EventBody, RunOutcome } from './events.ts';
+import type { Redactor } from './redact.ts';
 import type { FailedStep, RunResult, SkippedStep } from './run-result.ts';
 import type { AnyStep, SkipCause, StepState } from './scheduler.ts';
 import type { StopSignals } from './stop.ts';
@@ -8,7 +9,7 @@ import { stopReason } from './stop.ts';
 
 export interface ScoreboardContext {
   readonly emit: (body: EventBody) => void;
-  readonly redact: (text: string) => string;
+  readonly redactor: Redactor;
   readonly stop: StopSignals;
 }
 
@@ -66,7 +67,7 @@ export class Scoreboard<S extends AnyStep> {
   }
 
   fail(step: S, hostId: HostId | undefined, cause: AppError): void {
-    const error = redactError(cause, this.#context.redact);
+    const error = redactError(cause, this.#context.redactor);
     const at = hostId === undefined ? {} : { hostId };
     this.#settle(step, 'failed');
     this.#failed.push({ step: step.id, ...at, error });
@@ -131,9 +132,9 @@ export class Scoreboard<S extends AnyStep> {
 }
 
 /** A redacted error loses its `cause`, because that may contain the same secrets. */
-function redactError(error: AppError, redact: (text: string) => string): AppError {
-  const message = redact(error.message);
-  const details = error.details.map(redact);
+function redactError(error: AppError, redactor: Redactor): AppError {
+  const message = redactor.redact(error.message);
+  const details = error.details.map((line) => redactor.redactOutput(line));
   if (message === error.message && details.every((line, index) => line === error.details[index])) return error;
-  return new AppError(error.code, message, { hint: redact(error.hint), retry: error.retry, details, ...(error.found !== undefined && { found: error.found }) });
+  return new AppError(error.code, message, { hint: redactor.redact(error.hint), retry: error.retry, details, ...(error.found !== undefined && { found: error.found }) });
 }

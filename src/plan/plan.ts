@@ -72,6 +72,9 @@ export function slotId(value: string): SlotId {
   return value as SlotId;
 }
 
+/** Slots with this prefix are secrets that pass through templates, so programs may print any part of them. */
+export const TEMPLATED_SLOTS = 'templated/';
+
 export function toHostId(value: string): HostId {
   return value as HostId;
 }

@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { Redactor } from '../../src/engine/redact.ts';
+import { TEMPLATED_SLOTS } from '../../src/plan/plan.ts';
 import { chartFiles, configMap, crd, resource, SHOP_TEMPLATES } from '../lab-support/own-charts.ts';
 import { AddonBench } from './addon-bench.ts';
 import { chart, flags, manifests, objects, refusal } from './addon-files.ts';
@@ -253,5 +255,34 @@ describe('a deletion that the plan did not name', () => {
     const { output } = await bench.run(await bench.plan(stage('hooked', 2)));
     expect(deleted('hooked')).toBe('');
     expect(output).toContain('did not name: PersistentVolumeClaim hooked/data (a hook)');
+  });
+});
+
+describe("a secret value in Helm's errors", () => {
+  const HEAD = 'apiVersion: v1\nkind: Secret\nmetadata: { name: a }\n';
+  const UNQUOTED = 'stringData:\n  pw: {{ .Values.pw }}\n';
+  const file = (name: string): object => chart(name, { chart: `./${name}`, secretValues: { pw: { fromEnv: 'PW' } } });
+
+  it.each([
+    ['schema', "a'b9xyz", '[redacted] does not match pattern'],
+    ['unquoted', '*abc9xyz', 'unknown anchor [redacted] referenced'],
+  ])('is hidden on the workstation: %s', async (name, secret, shown) => {
+    vi.stubEnv('PW', secret);
+    bench.write(chartFiles(name, `${HEAD}${UNQUOTED}`));
+    bench.write({ 'schema/values.schema.json': [{ properties: { pw: { pattern: '^[a-z]+$' } } }] });
+    const planned = bench.plan(file(name));
+    await expect(planned).rejects.not.toMatchObject(refusal('9xyz'));
+    await expect(planned).rejects.toMatchObject(refusal(shown));
+  });
+
+  it('is hidden on a node', async () => {
+    vi.stubEnv('PW', '*abc9xyz');
+    bench.write(chartFiles('leak', `${HEAD}{{ if lookup "v1" "Namespace" "" "leak" }}\n${UNQUOTED}{{ end }}`));
+    const plan = await bench.plan(file('leak'));
+    const redactor = new Redactor();
+    for (const [slot, bytes] of plan.given) if (slot.startsWith(TEMPLATED_SLOTS)) redactor.addTemplated(bytes);
+    const shown = redactor.redactOutput((await bench.run(plan)).output);
+    expect(shown).toContain('unknown anchor [redacted] referenced');
+    expect(shown).not.toContain('9xyz');
   });
 });

@@ -61,16 +61,16 @@ export function hookWords({ hooks }: Rendering, events: RegExp): readonly string
 }
 
 /** What a plan must not show of each object. */
-function secrecyOf({ inputs, record, rendering }: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redact'> {
+function secrecyOf({ inputs, record, rendering }: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redactor'> {
   const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
-  const [hidesAll, redact] = [hidden.includes('*'), redactorOf(inputs)];
+  const [hidesAll, redactor] = [hidden.includes('*'), redactorOf(inputs)];
   return (object) => {
     const start = fieldId({ object, path: '' });
     const paths = hidden.filter((id) => id.startsWith(start)).map((id) => id.slice(start.length));
     return {
       isHidden: (path) => hidesAll || paths.some((each) => each.startsWith(path)) || maskedPath(path, paths) !== undefined,
-      shownPath: (path, comesOrGoes = false) => maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redact(path)),
-      redact,
+      shownPath: (path, comesOrGoes = false) => maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redactor.redact(path)),
+      redactor,
     };
   };
 }

@@ -1,4 +1,5 @@
 import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
+import type { Redactor } from '../../engine/redact.ts';
 import type { DryRun } from '../../facts/addons/dry-run.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import { isWorkload, objectWords, refOf } from '../../model/api-object.ts';
@@ -15,7 +16,7 @@ export interface ObjectContext {
   readonly isHidden: (path: string) => boolean;
   /** The path without keys that may be secret. `comesOrGoes`: only one of the old and the new object has it. */
   readonly shownPath: (path: string, comesOrGoes?: boolean) => string;
-  readonly redact: (text: string) => string;
+  readonly redactor: Redactor;
 }
 
 export interface ObjectVerdict {
@@ -53,7 +54,7 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
   if ('object' in result)
     return live === undefined ? { change: { object: words, change } } : updateOf(object, changedFields(fieldsIn(live), fieldsIn(result.object)), conflicts, context);
   // The API server quotes wrong values.
-  const message = context.redact(
+  const message = context.redactor.redactOutput(
     isSecret(object) || context.isHidden('') ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)') : result.message,
   );
   if (live !== undefined && isImmutable(result)) {
@@ -83,8 +84,8 @@ function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts:
   };
 }
 
-function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, shownPath, redact }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
-  const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redact(`${from} ${to}`) !== `${from} ${to}`;
+function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, shownPath, redactor }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+  const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redactor.redact(`${from} ${to}`) !== `${from} ${to}`;
   // Random fields are usually passwords and keys.
   const isSecretField = (path: string): boolean => (isSecret(object) && /^(data|stringData)/.test(path)) || isHidden(path) || isRandom(path);
   const some = shownFields(fields, (field) => isSecretField(field.path) || quotesSecret(field));

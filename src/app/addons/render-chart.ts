@@ -89,7 +89,11 @@ export async function renderChart(inputs: AddonInputs, target: RenderTarget, wor
   // Some charts reject an upgrade unless they find their old password in the cluster.
   if (whole.exitCode !== 0 && target.isUpgrade) return renderChart(inputs, { ...target, isUpgrade: false }, workshop);
   const failed = [whole, again].find(({ exitCode }) => exitCode !== 0);
-  if (failed !== undefined) throw invalidAddon(entry.name, `Helm cannot render it for Kubernetes ${target.kubernetes}`, { details: complaintOf(failed).map(redactorOf(inputs)) });
+  if (failed !== undefined) {
+    const redactor = redactorOf(inputs);
+    const details = complaintOf(failed).map((line) => redactor.redactOutput(line));
+    throw invalidAddon(entry.name, `Helm cannot render it for Kubernetes ${target.kubernetes}`, { details });
+  }
   const [all, second] = [chart.objectsOf(whole), chart.objectsOf(again)];
   // Helm prints the contents of crds/ first.
   const [crds, templates] = [all.slice(0, all.length - second.length), all.slice(all.length - second.length)];

@@ -3,8 +3,8 @@ import { dottedPath } from '../../model/addon-entry.ts';
 import type { AddonInputs } from './addon-inputs.ts';
 
 /** Removes the secret values of an add-on from a text. Errors of Helm and of the API server may quote them. */
-export function redactorOf({ secrets }: Pick<AddonInputs, 'secrets'>): (text: string) => string {
+export function redactorOf({ secrets }: Pick<AddonInputs, 'secrets'>): Redactor {
   const redactor = new Redactor();
-  for (const { value } of secrets) for (const form of [value, dottedPath([value])]) redactor.add(Buffer.from(form));
-  return (text) => redactor.redact(text);
+  for (const { value } of secrets) for (const form of [value, dottedPath([value])]) redactor.addTemplated(Buffer.from(form));
+  return redactor;
 }

@@ -2,7 +2,7 @@ import type { AddonAbout } from '../../facts/addons/addon-records.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot, SlotId } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, TEMPLATED_SLOTS } from '../../plan/plan.ts';
 
 /** An object that a step deletes. */
 export interface Doomed {
@@ -71,7 +71,7 @@ export function addonSlot(addon: string, input: AddonInput): Slot<'bytes'> {
 }
 
 /** No step reads these. The run only learns from them what to redact. */
-export const secretSlot = (addon: string, index: number): SlotId => slotId(`addon/${addon}/secret-${index}`);
+export const secretSlot = (addon: string, index: number): SlotId => slotId(`${TEMPLATED_SLOTS}${addon}/${index}`);
 
 /** Artifacts with this prefix are the images of an add-on. Those without a digest have no archive, and the nodes pull them. */
 export const ADDON_IMAGES = 'images-addon/';
