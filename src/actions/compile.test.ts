@@ -201,7 +201,9 @@ describe('packages', () => {
       'systemctl mask -q haproxy.service',
       'dpkg-query -W -f ${db:Status-Status} haproxy',
       'dpkg-query -W -f ${db:Status-Status} socat',
-      'apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 haproxy socat',
+      expect.stringMatching(/^dpkg-query /),
+      expect.stringMatching(/^apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 .* haproxy socat$/),
+      expect.stringMatching(/^dpkg-query /),
     ]);
     expect(root.ledger()).toMatchObject([
       { path: '/etc/systemd/system/haproxy.service', what: 'masked' },
@@ -221,13 +223,14 @@ describe('packages', () => {
 
   it('come from the archive that was sent, unpacked where apt sees it alone, and nothing of it stays', () => {
     sendArchive();
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('apt-get', `[ "$1" = update ] && cat ${root.at('state', 'packages', 'Packages')} ${root.at('state', 'packages', 'sources.list')} > ${root.at('seen')}`);
     root.standIn('dpkg', 'exit 1');
     expect(root.run([archived]).exitCode).not.toBe(0);
     expect(root.read('seen')).toBe(`Package: haproxy\ndeb [trusted=yes] file:${root.at('state', 'packages')} ./\n`);
     root.standIn('apt-get');
     expect(root.run([archived]).exitCode).toBe(0);
-    const [update = '', install = '', ...rest] = root.calls().slice(-2);
+    const [update = '', install = '', ...rest] = root.calls().slice(-3, -1);
     expect(rest).toEqual([]);
     for (const call of [update, install]) expect(call).toContain(`Dir::Etc::SourceParts=/dev/null -o Dir::State::Lists=${root.at('state', 'packages')}/lists`);
     expect([existsSync(root.at('state', 'packages')), existsSync(root.at('state', 'blobs', from.sha256))]).toEqual([false, false]);
@@ -241,11 +244,13 @@ describe('packages', () => {
   });
 
   it('that cannot be had at first: an installation that died is ended, lists are fetched, then once more', () => {
-    root.standIn('dpkg-query', 'printf installed');
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('dpkg');
     root.standIn('apt-get', `[ -e ${root.at('fetched')} ] || { [ "$1" = update ] && : > ${root.at('fetched')}; }`);
     expect(root.run([packages]).exitCode).toBe(0);
     expect(root.calls().map((call) => call.split(' ').slice(0, 2).join(' '))).toEqual([
+      'dpkg-query -W',
+      'systemctl mask',
       'dpkg-query -W',
       'dpkg-query -W',
       'dpkg-query -W',
@@ -253,11 +258,12 @@ describe('packages', () => {
       'dpkg --configure',
       'apt-get update',
       'apt-get install',
+      'dpkg-query -W',
     ]);
   });
 
   it('are installed although one source of packages is dead', () => {
-    root.standIn('dpkg-query', 'printf installed');
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('dpkg');
     root.standIn(
       'apt-get',
@@ -269,7 +275,7 @@ describe('packages', () => {
   it.each(['E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7 (apt-get)', 'E: Unable to lock directory /var/lib/apt/lists/'])(
     'wait for another apt that says: %s',
     (said) => {
-      root.standIn('dpkg-query', 'printf installed');
+      root.standIn('dpkg-query', 'exit 1');
       root.standIn('sleep', `: > ${root.at('free')}`);
       root.standIn('apt-get', `[ -e ${root.at('free')} ] || { echo "${said}" >&2; exit 100; }`);
       const { exitCode, output } = root.run([packages]);
@@ -279,7 +285,7 @@ describe('packages', () => {
 
   it('of an archive wait for another apt, too', () => {
     sendArchive();
-    root.standIn('dpkg-query', 'printf installed');
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('sleep', `: > ${root.at('free')}`);
     root.standIn('dpkg', 'echo "dpkg: error: dpkg frontend lock was locked by another process with pid 7" >&2; exit 2');
     root.standIn('apt-get', `[ "$1" = update ] || [ -e ${root.at('free')} ] || { echo "E: Unable to lock directory /var/cache/apt/archives/" >&2; exit 100; }`);
@@ -288,14 +294,14 @@ describe('packages', () => {
   });
 
   it('whose half-done installation cannot be ended: the step fails', () => {
-    root.standIn('dpkg-query', 'printf installed');
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('dpkg', 'exit 2');
     root.standIn('apt-get', 'exit 100');
     expect(root.run([packages]).exitCode).toBe(2);
   });
 
   it('that cannot be had at all: the step fails', () => {
-    root.standIn('dpkg-query', 'printf installed');
+    root.standIn('dpkg-query', 'exit 1');
     root.standIn('dpkg');
     root.standIn('apt-get', '[ "$1" = update ] || exit 100');
     expect(root.run([packages]).exitCode).toBe(100);

@@ -3,6 +3,7 @@ import { REBOOT_WANTED, needsReboot } from '../../facts/machine/reboot-state.ts'
 import { command } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
 import type { MeansKind } from '../kind.ts';
+import { guardSshd } from '../packages/guard-sshd.ts';
 import { packageManagers } from '../packages/package-managers.ts';
 
 interface Updates {
@@ -46,6 +47,6 @@ export const updatesInstalledKind: MeansKind<UpdatesInstalledAction> = {
     const core = packages.map(({ name }) => name).filter(needsReboot);
     // First, because the next run finds no update once they are installed.
     const note = core.length === 0 ? [] : [`${command('printf', '%s\\n', ...core)} >> ${REBOOT_WANTED}`];
-    return { shell: [...note, ...packageManagers[manager].update(packages)].join('\n'), inputs: [] };
+    return { shell: [...note, ...guardSshd(packageManagers[manager].update(packages))].join('\n'), inputs: [] };
   },
 };

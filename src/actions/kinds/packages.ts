@@ -1,7 +1,10 @@
 import { packageKey } from '../../facts/keys.ts';
-import { command } from '../../shell/quote.ts';
+import { command, quote } from '../../shell/quote.ts';
+import { BLOB_DIR } from '../../shell/remote-paths.ts';
+import { guardSshd } from '../packages/guard-sshd.ts';
 import { packageManagers as managers } from '../packages/package-managers.ts';
 import type { PackageManagerShell } from '../packages/package-manager.ts';
+import { reportChanges } from '../packages/report-changes.ts';
 import type { BlobRef, Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
@@ -23,6 +26,11 @@ function maskUnlessInstalled({ isInstalled }: PackageManagerShell, { package: na
   return `${isInstalled(name)} || { ${command('kw_ledger', `/etc/systemd/system/${unit}`, 'masked')}; ${command('systemctl', 'mask', '-q', unit)}; }`;
 }
 
+/** Adds a missing package to `"$@"`. apt and dnf would upgrade an installed one if they got its name. */
+function collectIfMissing({ isInstalled }: PackageManagerShell, name: string): string {
+  return `${isInstalled(name)} || { ${command('kw_ledger', name, 'package')}; set -- "$@" ${quote(name)}; }`;
+}
+
 export const packagesKind: Kind<PackagesAction> = {
   words: ({ names, from }) => `install packages ${names.join(' ')}${from === undefined ? '' : ' from the bundle'}`,
   details: ({ names, manager }) => ({ command: managers[manager].installCommand(names) }),
@@ -35,12 +43,15 @@ export const packagesKind: Kind<PackagesAction> = {
   },
   script: ({ names, keepOff, from, manager }) => {
     const shell = managers[manager];
+    const dropArchive = from === undefined ? ':' : command('rm', '-f', `${BLOB_DIR}/${from.sha256}`);
     return {
       // Debian starts a service when it installs it, so unwanted units are masked before. A killed run then leaves nothing to clean up.
       shell: [
         ...keepOff.map((each) => maskUnlessInstalled(shell, each)),
-        ...names.map((name) => `${shell.isInstalled(name)} || ${command('kw_ledger', name, 'package')}`),
-        ...shell.install(names, from),
+        'set --',
+        ...names.map((name) => collectIfMissing(shell, name)),
+        `[ "$#" != 0 ] || { ${dropArchive}; exit 0; }`,
+        ...guardSshd([reportChanges(shell), ...shell.install(from)]),
       ].join('\n'),
       inputs: [],
     };

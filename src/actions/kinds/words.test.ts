@@ -279,7 +279,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     crictl --runtime-endpoint unix:///run/containerd/containerd.sock rmp --force --all
     nodes-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache wait --for=condition=Ready --timeout=180s node cp-1 w-1
     objects | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache apply --server-side --force-conflicts --field-manager=kubewright -f - | flannel.yaml 0600 root:root
-    packages | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 haproxy socat
+    packages | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 --no-upgrade haproxy socat
     peer-certificate | openssl x509 -req -CA /etc/kubernetes/pki/etcd/ca.crt -CAkey /etc/kubernetes/pki/etcd/ca.key -out /etc/kubernetes/pki/etcd/peer.crt
     peer-certificate | openssl x509 -req -CA /etc/kubernetes/pki/etcd/ca.crt -CAkey /etc/kubernetes/pki/etcd/ca.key -out /etc/kubernetes/pki/etcd/peer.crt
     place-secret | /etc/kubernetes/pki/ca.key 0600 root:root

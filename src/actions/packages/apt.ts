@@ -10,6 +10,15 @@ const LOCK_SECONDS = 300;
 const LOCK = ['-o', `DPkg::Lock::Timeout=${LOCK_SECONDS}`];
 const INSTALL = ['apt-get', 'install', '-y', '-q', '--no-install-recommends', ...LOCK];
 
+/** Without these, dpkg asks about an edited configuration file, gets no answer, and stops halfway. */
+const KEEP_FILES = ['--force-confdef', '--force-confold'];
+const APT_KEEPS_FILES = KEEP_FILES.flatMap((option) => ['-o', `Dpkg::Options::=${option}`]);
+const CONFIGURE = `kw_apt ${command('dpkg', '--configure', '-a', ...KEEP_FILES)}`;
+
+/** If apt must upgrade a dependency, it would also upgrade all other packages that are built from the same source. */
+const ONLY_NEEDED = ['--no-upgrade', '-o', 'APT::Get::Upgrade-By-Source-Package=false'];
+const INSTALL_MISSING = [...INSTALL, ...ONLY_NEEDED, ...APT_KEEPS_FILES];
+
 const REPOSITORY = `${STATE_DIR}/packages`;
 
 /** apt uses only the unpacked archive as a source and keeps nothing of it. The machine's own sources and lists do not change. */
@@ -36,8 +45,8 @@ const APT = `kw_apt() {
   done
 }`;
 
-function installFromArchive(names: readonly string[], { sha256 }: BlobRef): readonly string[] {
-  const install = `kw_apt ${command(...INSTALL, ...ARCHIVE_ONLY, ...names)}`;
+function installFromArchive({ sha256 }: BlobRef): readonly string[] {
+  const install = `kw_apt ${command(...INSTALL_MISSING, ...ARCHIVE_ONLY)} "$@"`;
   const blob = `${BLOB_DIR}/${sha256}`;
   return [
     APT,
@@ -45,7 +54,7 @@ function installFromArchive(names: readonly string[], { sha256 }: BlobRef): read
     command('tar', '-xf', blob, '-C', REPOSITORY, '--no-same-owner'),
     `echo ${quote(`deb [trusted=yes] file:${REPOSITORY} ./`)} > ${REPOSITORY}/sources.list`,
     `kw_apt ${command('apt-get', 'update', '-q', ...ARCHIVE_ONLY)}`,
-    `${install} || { kw_apt dpkg --configure -a; ${install}; }`,
+    `${install} || { ${CONFIGURE}; ${install}; }`,
     command('rm', '-rf', REPOSITORY, blob),
   ];
 }
@@ -54,38 +63,38 @@ function installFromArchive(names: readonly string[], { sha256 }: BlobRef): read
  * Completes an installation that a power cut interrupted, and updates the package lists, which may be old or missing. One dead source makes `apt-get update`
  * fail, although it has fetched all other lists. So only the installation shows whether the packages are available.
  */
-function installFromMirror(names: readonly string[]): readonly string[] {
-  const install = `kw_apt ${command(...INSTALL, ...names)}`;
-  return [APT, `${install} || { kw_apt dpkg --configure -a; kw_apt apt-get update -q || :; ${install}; }`];
+function installFromMirror(): readonly string[] {
+  const install = `kw_apt ${command(...INSTALL_MISSING)} "$@"`;
+  return [APT, `${install} || { ${CONFIGURE}; kw_apt apt-get update -q || :; ${install}; }`];
 }
-
-const KEEP_FILES = ['--force-confdef', '--force-confold'];
 
 const updateCommand = (packages: readonly PackageUpdate[], ...options: readonly string[]): string =>
   command(...INSTALL, '--no-remove', ...options, ...packages.map(({ name, to }) => `${name}=${to}`));
 
 /** apt-get install marks packages as wanted by a person, and autoremove would then keep old kernels forever. So the marks come back, also after a failure. */
 function update(packages: readonly PackageUpdate[]): readonly string[] {
-  const options = KEEP_FILES.flatMap((option) => ['-o', `Dpkg::Options::=${option}`]);
   return [
     SILENT,
     APT,
-    `kw_apt ${command('dpkg', ...KEEP_FILES, '--configure', '-a')} || :`,
+    `${CONFIGURE} || :`,
     'apt-mark showmanual > "$KW_IN/manual"',
-    `ended=0; kw_apt ${updateCommand(packages, ...options)} || ended=$?`,
+    `ended=0; kw_apt ${updateCommand(packages, ...APT_KEEPS_FILES)} || ended=$?`,
     `${command('printf', '%s\\n', ...packages.map(({ name }) => name))} | grep -vxFf "$KW_IN/manual" | xargs -r apt-mark auto > /dev/null || :`,
     'exit "$ended"',
   ];
 }
 
+const LIST = command('dpkg-query', '-W', '-f', '${db:Status-Status} ${binary:Package} ${Version}\\n');
+
 export const aptManager: PackageManagerShell = {
   isInstalled: (name) => `[ "$(${command('dpkg-query', '-W', '-f', '${db:Status-Status}', name)} 2>/dev/null)" = installed ]`,
-  installCommand: (names) => command(...INSTALL, ...names),
-  install: (names, from) => [SILENT, ...(from === undefined ? installFromMirror(names) : installFromArchive(names, from))],
+  listInstalled: `${LIST} | sed -E '/^(config-files|not-installed) /d; s/^[^ ]+ //'`,
+  installCommand: (names) => command(...INSTALL, '--no-upgrade', ...names),
+  install: (from) => [SILENT, ...(from === undefined ? installFromMirror() : installFromArchive(from))],
   // apt-get downloads nothing while an installation is interrupted.
   download: (packages) => [
     ...[SILENT, APT, 'kw_apt apt-get update -q || :'],
-    `[ -z "$(ls /var/lib/dpkg/updates)" ] || kw_apt ${command('dpkg', ...KEEP_FILES, '--configure', '-a')} || :`,
+    `[ -z "$(ls /var/lib/dpkg/updates)" ] || ${CONFIGURE} || :`,
     `kw_apt ${updateCommand(packages, '--download-only')}`,
   ],
   updateCommand,

@@ -13,14 +13,14 @@ afterEach(() => root.remove());
 const NAMES = ['/usr/bin/curl', 'haproxy'];
 const packages: Planned<Action> = { role: 'goal', action: { kind: 'packages', manager: 'dnf', names: NAMES, keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] } };
 const INSTALL = 'dnf install -y -q --setopt=install_weak_deps=False';
-const ASK = 'rpm -q --quiet --whatprovides';
+const changingCalls = (): readonly string[] => root.calls().filter((call) => !/^rpm -q|--assumeno/.test(call));
 
 describe('packages by dnf', () => {
   it('come after the unit that shall stay off is masked, which the ledger knows; what something else provides is not ours', () => {
     root.standIn('rpm', '[ "$4" = /usr/bin/curl ]');
     root.standIn('dnf');
     expect(root.run([packages]).exitCode).toBe(0);
-    expect(root.calls()).toEqual([`${ASK} haproxy`, 'systemctl mask -q haproxy.service', `${ASK} /usr/bin/curl`, `${ASK} haproxy`, `${INSTALL} /usr/bin/curl haproxy`]);
+    expect(changingCalls()).toEqual(['systemctl mask -q haproxy.service', `${INSTALL} haproxy`]);
     expect(root.ledger()).toMatchObject([
       { path: '/etc/systemd/system/haproxy.service', what: 'masked' },
       { path: 'haproxy', what: 'package', existed: false },
@@ -28,10 +28,10 @@ describe('packages by dnf', () => {
   });
 
   it('that cannot be had at first: once more, with what repositories say today', () => {
-    root.standIn('rpm');
-    root.standIn('dnf', '[ "$5" = --refresh ]');
+    root.standIn('rpm', '[ "$4" = haproxy ]');
+    root.standIn('dnf', '[ "$2" = --assumeno ] || [ "$5" = --refresh ]');
     expect(root.run([packages]).exitCode).toBe(0);
-    expect(root.calls().slice(-2)).toEqual([`${INSTALL} /usr/bin/curl haproxy`, `${INSTALL} --refresh /usr/bin/curl haproxy`]);
+    expect(changingCalls()).toEqual([`${INSTALL} /usr/bin/curl`, `${INSTALL} --refresh /usr/bin/curl`]);
     expect(root.calls().some((call) => call.startsWith('systemctl'))).toBe(false);
   });
 

@@ -5,6 +5,21 @@ import type { PackageUpdate } from '../../facts/machine/os-updates.ts';
 /** Installs no recommended packages, like apt. dnf itself waits for another dnf that runs. */
 const INSTALL = ['dnf', 'install', '-y', '-q', '--setopt=install_weak_deps=False'];
 
+/**
+ * `kw_dnf_install ARGUMENT...`. An sshd of RHEL 9 can refuse a newer OpenSSL, and its package does not say so
+ * (Kubespray 11732). So if dnf would change that library, the same transaction upgrades OpenSSH.
+ * dnf has no simulation: it prints the transaction, and fails because the answer is no.
+ */
+const INSTALL_MISSING = `kw_dnf_install() {
+  said=$(LC_ALL=C dnf install --assumeno --setopt=install_weak_deps=False "$@" 2>&1) ||
+    case $said in *'Operation aborted'*) ;; *) printf '%s\\n' "$said"; return 1 ;; esac
+  if printf '%s\\n' "$said" | grep -qE '^ openssl-libs( |$)'; then
+    set -- --best "$@"
+    for name in openssh openssh-server openssh-clients; do ! rpm -q --quiet "$name" || set -- "$@" "$name"; done
+  fi
+  ${command(...INSTALL)} "$@"
+}`;
+
 /** `NAME-VERSION.ARCH`, from `NAME.ARCH`. */
 const exact = ({ name, to }: PackageUpdate): string => name.replace(/(\.\w+)?$/, (architecture) => `-${to}${architecture}`);
 
@@ -16,9 +31,10 @@ function updateCommand(packages: readonly PackageUpdate[], ...options: readonly 
 
 export const dnfManager: PackageManagerShell = {
   isInstalled: (name) => `${command('rpm', '-q', '--quiet', '--whatprovides', name)} 2>/dev/null`,
-  installCommand: (names) => command(...INSTALL, ...names),
+  listInstalled: command('rpm', '-qa', '--qf', '%{NAME}.%{ARCH} %{EVR}\\n'),
+  installCommand: (names) => `${command(...INSTALL, ...names)} # only the missing ones`,
   // dnf's cached repository data may be old.
-  install: (names) => [`${command(...INSTALL, ...names)} || ${command(...INSTALL, '--refresh', ...names)}`],
+  install: () => [INSTALL_MISSING, 'kw_dnf_install "$@" || kw_dnf_install --refresh "$@"'],
   download: (packages) => [updateCommand(packages, '--downloadonly')],
   updateCommand,
   // dnf succeeds if it finds only some of them.

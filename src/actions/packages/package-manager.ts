@@ -5,10 +5,12 @@ import type { PackageUpdate } from '../../facts/machine/os-updates.ts';
 export interface PackageManagerShell {
   /** A command that succeeds if the package is installed. */
   readonly isInstalled: (name: string) => string;
+  /** A command that prints `NAME VERSION` for each installed package. */
+  readonly listInstalled: string;
   /** The command that installs the packages, for people. */
   readonly installCommand: (names: readonly string[]) => string;
-  /** Lines that install missing packages without questions, from the archive if there is one. */
-  readonly install: (names: readonly string[], from: BlobRef | undefined) => readonly string[];
+  /** Lines that install the packages in `"$@"` without questions, from the archive if there is one. */
+  readonly install: (from: BlobRef | undefined) => readonly string[];
   /** Lines that fetch exactly these versions, and install nothing. */
   readonly download: (packages: readonly PackageUpdate[]) => readonly string[];
   /** The command that installs exactly these versions, for people. */
