@@ -14,7 +14,7 @@ export const layers = {
   model: [],
   catalogue: ['model'],
   spec: ['model', 'catalogue'],
-  // spec: the YAML reader, and the loader, which judges an imported file.
+  // Only the operation `import` has this layer. spec: the YAML reader, and the loader, which judges an imported file.
   inventory: ['model', 'spec'],
   // catalogue: the images of a release.
   parts: ['model', 'catalogue'],
@@ -46,6 +46,52 @@ export const layers = {
   main: everything,
 };
 
+/**
+ * Folders of `src/` that hold one topic through several layers. The core uses `addons`. Only operations use `adoptable`.
+ * Each folder in `operations` is a topic of its own.
+ */
+export const topics = ['addons', 'adoptable', 'operations'];
+
+/**
+ * The folders that a topic may have, each with the layer whose rules it follows.
+ * @type {Readonly<Record<string, string>>}
+ */
+export const topicFolders = {
+  cli: 'cli',
+  library: 'library',
+  run: 'app',
+  plan: 'planners',
+  rules: 'rules',
+  actions: 'actions',
+  facts: 'facts',
+  inventory: 'inventory',
+};
+
+/** The only files of the product that may import an operation. Each names it in lines of its own. */
+export const operationLists = [
+  'src/actions/registry.ts',
+  'src/cli/application.ts',
+  'src/cli/deploy/node-command.ts',
+  'src/main/library.ts',
+  'src/operations/verbs.ts',
+];
+
+/**
+ * The folders within a layer, from the bottom. A folder may import only those before it, so they form no circle.
+ * `addons` is that topic's part of the layer.
+ */
+export const folderOrder = {
+  planners: [
+    ['documents', 'board', 'files', 'reset', 'planning', 'built-ins', 'changes', 'encryption', 'addons', 'machine'],
+    ['restore', 'nodes', 'drains', 'removal', 'settings', 'upgrade', 'deploy'],
+  ].flat(),
+  app: [
+    ['files', 'consents', 'fleet', 'locks', 'look', 'sharing', 'gates', 'workloads', 'refusals', 'releases'],
+    ['kubeconfigs', 'plans', 'journal', 'estimates', 'run', 'addons', 'flow', 'inspect', 'reset', 'page'],
+    ['artifacts', 'deploy', 'diagnose', 'lab'],
+  ].flat(),
+};
+
 /** Folders of pure code, which reaches no files, programs, machines or clocks. */
 export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
 
@@ -58,10 +104,10 @@ export const impureBuiltins = [
 /** npm packages that only these folders may import. */
 export const packageOwners = {
   // An adoption reads whole documents that other tools wrote.
-  zod: ['contract', 'spec', 'facts/adoption', 'planners/adopt'],
+  zod: ['contract', 'spec', 'facts/adoption', 'adoptable', 'operations/adopt/plan'],
   '@stricli/core': ['cli', 'main'],
-  'age-encryption': ['app'],
-  s3mini: ['app'],
+  'age-encryption': ['operations/backup/run'],
+  s3mini: ['operations/backup/run'],
   preact: ['page'],
   '@clack/prompts': ['cli', 'main', 'render'],
 };
@@ -70,7 +116,7 @@ export const packageOwners = {
 export const guardedFiles = [
   {
     file: 'src/model/cluster-scoped.ts',
-    importers: ['src/spec/', 'src/catalogue/release-of', 'src/model/flag-table', 'src/facts/decisions/', 'src/rules/audit/pass-foreign'],
+    importers: ['src/spec/', 'src/catalogue/release-of', 'src/model/flag-table', 'src/facts/decisions/', 'src/operations/audit/rules/pass-foreign'],
     why: 'it marks run-time data as values of the whole cluster. Only these places know that a value does not belong to one node',
   },
 ];

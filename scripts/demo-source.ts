@@ -1,5 +1,5 @@
-import type { MakerChoice } from '../src/app/artifacts/choose-maker.ts';
-import { chooseMaker, makerInCache } from '../src/app/artifacts/choose-maker.ts';
+import type { MakerChoice } from '../src/app/releases/choose-maker.ts';
+import { chooseMaker, makerInCache } from '../src/app/releases/choose-maker.ts';
 import type { MakerName } from '../src/artifacts/maker.ts';
 import { defaultVersion, release } from '../src/catalogue/catalogue.ts';
 

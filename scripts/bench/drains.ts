@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { judgeWorkloads } from '../../src/app/workloads/judge-workloads.ts';
-import { PREVIEW } from '../../src/app/flow/purpose.ts';
+import { PREVIEW } from '../../src/app/consents/purpose.ts';
 import { busyCluster } from '../../src/facts/workloads/testing/busy-cluster.ts';
 import { applyOn, loadedOf, planFor } from '../../src/sim/deployment.ts';
 import { growWorld } from '../../src/sim/grow-world.ts';

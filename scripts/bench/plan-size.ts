@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { serialize } from 'node:v8';
 import { stringify } from 'yaml';
 import { defaultVersion, minors } from '../../src/catalogue/catalogue.ts';
-import type { Fleet } from '../../src/app/look/observe-fleet.ts';
+import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import type { Cluster } from '../../src/model/cluster.ts';
 import { runProgram } from '../../src/process/run-program.ts';

@@ -1,4 +1,4 @@
-import { auditRules } from '../../src/rules/audit/audit-rules.ts';
+import { auditRules } from '../../src/operations/audit/rules/audit-rules.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
 import type { Rule } from '../../src/rules/rule.ts';
 import { markdownTable } from './markdown-table.ts';
@@ -23,7 +23,7 @@ export const RULE_FOLDERS = ['docs/rules', 'docs/rules/preflight'] as const;
 const sets: readonly RuleSet[] = [
   {
     folder: RULE_FOLDERS[0],
-    source: 'src/rules/audit/',
+    source: 'src/operations/audit/rules/',
     heading: 'Rules of `kubewright audit`',
     about: 'The most urgent rules come first. `kubewright audit --explain CODE` shows the same text.',
     rules: auditRules,

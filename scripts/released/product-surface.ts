@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { buildCli } from '../../src/cli/application.ts';
 import { errorCodes } from '../../src/errors/codes.ts';
 import { verbs } from '../../src/main/verbs.ts';
-import { auditRules } from '../../src/rules/audit/audit-rules.ts';
+import { auditRules } from '../../src/operations/audit/rules/audit-rules.ts';
 import { causeRules } from '../../src/rules/diagnosis/cause-rules.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
 import { verifyRules } from '../../src/rules/verify/verify-rules.ts';

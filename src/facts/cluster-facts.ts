@@ -3,7 +3,7 @@ import type { Fact } from '../plan/fact.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
 import type { ForeignObjects } from '../model/foreign.ts';
 import type { HostId } from '../plan/plan.ts';
-import type { AddonRecords } from './addons/addon-records.ts';
+import type { AddonRecords } from '../addons/facts/addon-records.ts';
 import type { NodeRecord } from './node-record.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import type { OpenFleet } from '../app/look/open-fleet.ts';
+import type { OpenFleet } from '../app/fleet/open-fleet.ts';
 import type { Verbs } from '../app/verbs.ts';
 import type { Cluster, ClusterDefinition, DefineOptions } from './api.ts';
 import type { Call } from './call.ts';

@@ -4,7 +4,7 @@ import type { DeployRequest } from '../app/deploy/deploy-operation.ts';
 import { deployOperation } from '../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { estimated } from '../app/flow/estimated.ts';
-import { PREVIEW } from '../app/flow/purpose.ts';
+import { PREVIEW } from '../app/consents/purpose.ts';
 import type { OperationEnd, Requester } from '../app/flow/run-operation.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
 import type { Verbs } from '../app/verbs.ts';

@@ -18,7 +18,8 @@ import { SimWorld } from '../sim/sim-world.ts';
 import type { ClusterDefinition, RunEvent } from './api.ts';
 import { defineCluster, readCluster } from './clusters.ts';
 import { apply, plan } from './deploy.ts';
-import { audit, status, verify } from './inspect.ts';
+import { status, verify } from './inspect.ts';
+import { audit } from '../operations/audit/library/audit.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

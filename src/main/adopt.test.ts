@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { fileFromMachine } from '../app/adopt/file-from-host.ts';
+import { fileFromMachine } from '../adoptable/run/file-from-host.ts';
 import { applyCluster } from '../app/run/apply-cluster.ts';
 import type { Verbs } from '../app/verbs.ts';
 import { NO_PACKING } from '../artifacts/packed-artifacts.ts';

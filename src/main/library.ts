@@ -3,6 +3,7 @@ import type { ApplyOptions, ApplyResult, AuditHosts, Cluster, ClusterDefinition,
 import * as clusters from '../library/clusters.ts';
 import * as deploy from '../library/deploy.ts';
 import * as inspect from '../library/inspect.ts';
+import * as auditing from '../operations/audit/library/audit.ts';
 import { verbs } from './verbs.ts';
 
 export { AppError } from '../errors/app-error.ts';
@@ -27,4 +28,4 @@ export const status = (cluster: Cluster, options?: Options): Promise<Status> => 
 export const verify = (cluster: Cluster, options?: Options): Promise<Report> => inspect.verify(verbs, cluster, options);
 
 /** Finds settings that will break a cluster later. Also works on clusters that kubewright did not create. */
-export const audit = (target: Cluster | AuditHosts, options?: Options): Promise<Report> => inspect.audit(verbs, target, options);
+export const audit = (target: Cluster | AuditHosts, options?: Options): Promise<Report> => auditing.audit(verbs, target, options);

@@ -1,20 +1,15 @@
 import type { Verbs } from '../app/verbs.ts';
+import { operationVerbs } from '../operations/verbs.ts';
 
 /** The code of each command. */
 export const verbs: Verbs = {
+  ...operationVerbs,
   clusterFile: () => import('../app/files/cluster-file.ts'),
   editedFile: () => import('../app/files/save-edited-file.ts'),
   init: async () => ({ ...(await import('../app/files/init-cluster-file.ts')), ...(await import('../app/releases/available-releases.ts')) }),
-  import: () => import('../app/import/import-inventory.ts'),
-  adopt: async () => ({
-    ...(await import('../app/adopt/check-adoption.ts')),
-    ...(await import('../app/adopt/end-adoption.ts')),
-    ...(await import('../app/adopt/file-from-host.ts')),
-    ...(await import('../app/adopt/plan-cluster-adoption.ts')),
-  }),
   schema: () => import('../app/files/cluster-file-schema.ts'),
   explain: () => import('../app/files/explain-key.ts'),
-  openFleet: () => import('../app/look/open-fleet.ts'),
+  openFleet: () => import('../app/fleet/open-fleet.ts'),
   plan: () => import('../app/deploy/plan-cluster.ts'),
   estimate: () => import('../app/estimates/estimate.ts'),
   page: async () => ({ ...(await import('../app/page/page-files.ts')), ...(await import('../app/page/run-records.ts')) }),
@@ -24,29 +19,10 @@ export const verbs: Verbs = {
   lock: async () => ({ ...(await import('../app/artifacts/artifact-lock.ts')), ...(await import('../app/artifacts/lock-artifacts.ts')) }),
   apply: () => import('../app/run/apply-cluster.ts'),
   status: () => import('../app/inspect/status.ts'),
-  certs: async () => ({ ...(await import('../app/inspect/list-certificates.ts')), ...(await import('../app/keys/plan-certs-renewal.ts')) }),
-  backup: async () => ({
-    ...(await import('../app/backup/back-up-cluster.ts')),
-    ...(await import('../app/backup/age.ts')),
-    ...(await import('../app/backup/verify-backup.ts')),
-    ...(await import('../app/backup/node-snapshots.ts')),
-  }),
-  restore: async () => ({
-    ...(await import('../app/restore/open-backup.ts')),
-    ...(await import('../app/restore/open-snapshot.ts')),
-    ...(await import('../app/restore/plan-restore.ts')),
-    ...(await import('../app/restore/uploaded-files.ts')),
-  }),
+  certs: () => import('../app/inspect/list-certificates.ts'),
   verify: () => import('../app/inspect/verify.ts'),
   verifyApplied: () => import('../app/deploy/verify-applied.ts'),
-  audit: async () => ({ ...(await import('../app/audit/audit-cluster.ts')), ...(await import('../app/audit/open-audit.ts')), ...(await import('../app/audit/repair-cluster.ts')) }),
-  maintenance: () => import('../app/maintenance/plan-maintenance.ts'),
   reset: () => import('../app/reset/plan-cluster-reset.ts'),
-  recover: () => import('../app/etcd/plan-recovery.ts'),
-  defragment: () => import('../app/etcd/plan-etcd-defragmentation.ts'),
-  rotate: () => import('../app/keys/plan-rotation.ts'),
-  rotateCa: () => import('../app/keys/plan-ca-rotation.ts'),
-  rotateSaKey: () => import('../app/keys/plan-sa-key-rotation.ts'),
   kubeconfig: async () => ({ ...(await import('../app/kubeconfigs/kubeconfig.ts')), ...(await import('../app/kubeconfigs/merge-kubeconfig.ts')) }),
   artifacts: async () => ({
     ...(await import('../app/artifacts/artifacts.ts')),

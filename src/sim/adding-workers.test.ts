@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Fleet } from '../app/look/observe-fleet.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { KUBELET_CONF, KUBELET_CONFIG, MANIFESTS_DIR, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
-import { KUBELET_UNIT_PATH } from '../planners/adopt/kubelet-paths.ts';
+import { KUBELET_UNIT_PATH } from '../adoptable/plan/kubelet-paths.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import { HOSTS_FILE, endpointsIn, hostsText } from '../planners/files/system.ts';
 import { keptManifest } from '../shell/adoption-paths.ts';

@@ -2,18 +2,18 @@ import { setMaxListeners } from 'node:events';
 import { applyCluster } from '../app/run/apply-cluster.ts';
 import type { ApplyOutcome } from '../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import type { Fleet } from '../app/look/observe-fleet.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
-import { planClusterCaRotation } from '../app/keys/plan-ca-rotation.ts';
-import { planClusterSaKeyRotation } from '../app/keys/plan-sa-key-rotation.ts';
-import { planCertsRenewal } from '../app/keys/plan-certs-renewal.ts';
-import type { Restoring } from '../app/restore/restoring.ts';
+import { planClusterCaRotation } from '../operations/keys/run/plan-cluster-ca-rotation.ts';
+import { planClusterSaKeyRotation } from '../operations/keys/run/plan-cluster-sa-key-rotation.ts';
+import { planCertsRenewal } from '../operations/keys/run/plan-certs-renewal.ts';
+import type { Restoring } from '../app/deploy/restoring.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import { pollClockOf } from '../app/run/poll-clock.ts';
-import { planClusterRecovery } from '../app/etcd/plan-recovery.ts';
-import { planEtcdDefragmentation } from '../app/etcd/plan-etcd-defragmentation.ts';
-import { planEncryptionKeyRotation } from '../app/keys/plan-rotation.ts';
+import { planClusterRecovery } from '../operations/backup/run/plan-cluster-recovery.ts';
+import { planEtcdDefragmentation } from '../operations/backup/run/plan-etcd-defragmentation.ts';
+import { planEncryptionKeyRotation } from '../operations/keys/run/plan-encryption-key-rotation.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
 import type { Artifact, ImageArchiveName } from '../artifacts/artifact.ts';
 import { anyClusterArtifacts, artifactVersion } from '../artifacts/artifact.ts';
@@ -24,18 +24,18 @@ import type { RunEvent } from '../engine/events.ts';
 import { decodeJournal, encodeRecord, isJournalled } from '../engine/journal.ts';
 import { digestOfCluster } from '../model/cluster-digest.ts';
 import type { Cluster } from '../model/cluster.ts';
-import type { SaKeyGoal } from '../planners/rotate/plan-sa-key-rotation.ts';
+import type { SaKeyGoal } from '../operations/keys/plan/plan-sa-key-rotation.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
 import { releaseNamed } from './versions.ts';
 import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
-import { PREVIEW, TRIAL } from '../app/flow/purpose.ts';
+import { PREVIEW, TRIAL } from '../app/consents/purpose.ts';
 import type { RunWatcher } from '../app/flow/run-and-verify.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
-import { planNodeCordons, planNodeReboots } from '../app/maintenance/plan-maintenance.ts';
-import type { CordonRequest, RebootRequest } from '../app/maintenance/plan-maintenance.ts';
+import { planNodeCordons, planNodeReboots } from '../operations/reboot/run/plan-maintenance.ts';
+import type { CordonRequest, RebootRequest } from '../operations/reboot/run/plan-maintenance.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
@@ -241,7 +241,7 @@ export async function carryOut(
   world: SimWorld,
   plan: (operator: SimOperator) => Promise<RunnablePlan>,
   { onRecord = () => undefined, change = (made) => made }: Hooks = {},
-  { plansAgain = false, command = 'apply' } = {},
+  { plansAgain = false, command = 'apply', runsDuringAdoption = false } = {},
 ): Promise<AttemptEnd> {
   const operator = new SimOperator(world);
   const records: RunEvent[] = [];
@@ -258,7 +258,7 @@ export async function carryOut(
     if (!operator.isAlive) throw new Killed();
   };
   const end = await runOperation(
-    { command, plan: planNow, planNext: plansAgain ? planNow : undefined },
+    { command, runsDuringAdoption, plan: planNow, planNext: plansAgain ? planNow : undefined },
     { show: (planned) => plans.push(planned), agrees: async () => true, watch: () => UNWATCHED, onProgress: () => undefined },
     { fleet: operator.fleet, signal: never(), applyCluster: (planned) => runOn(world, planned, { operator, records }, onEvent) },
   ).catch(unlessKilled);

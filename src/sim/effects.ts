@@ -20,12 +20,12 @@ import { initPhases } from './kubeadm-init.ts';
 import { joinPhases } from './kubeadm-join.ts';
 import { noteAction } from './ledger-entries.ts';
 import { appliedObjects } from './applied-objects.ts';
-import { caEffects } from './ca-effects.ts';
+import { caEffects } from '../operations/keys/testing/ca-effects.ts';
 import { certificateEffects } from './certificate-effects.ts';
-import { etcdEffects } from './etcd-effects.ts';
+import { etcdEffects } from '../operations/backup/testing/etcd-effects.ts';
 import { restoreEffects } from './restore-effects.ts';
 import { keyEffects } from './key-effects.ts';
-import { saKeyEffects } from './sa-key-effects.ts';
+import { saKeyEffects } from '../operations/keys/testing/sa-key-effects.ts';
 import { resetEffects } from './reset-effects.ts';
 import { awaitOn, awaitTruth, runPhases, whileDown } from './run-phases.ts';
 import type { SimCluster } from './sim-cluster.ts';
@@ -36,8 +36,8 @@ import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
 import { ScriptFailed, textOf } from './work.ts';
 import type { Effect, Work } from './work.ts';
 import { systemEffects } from './system-effects.ts';
-import { rebootEffects } from './reboot-effects.ts';
-import { adoptionEffects } from './adoption-effects.ts';
+import { rebootEffects } from '../operations/reboot/testing/reboot-effects.ts';
+import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts';
 
 /** Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting. All other kinds do what they predict. */
 const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {

@@ -1,5 +1,5 @@
-import type { AddonRecord } from '../facts/addons/addon-records.ts';
-import { addonRecordName, ADDON_LABEL } from '../facts/addons/addon-records.ts';
+import type { AddonRecord } from '../addons/facts/addon-records.ts';
+import { addonRecordName, ADDON_LABEL } from '../addons/facts/addon-records.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';

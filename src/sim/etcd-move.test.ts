@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
-import { UNIT_ETCD_CA } from '../planners/adopt/found-cluster.ts';
+import { UNIT_ETCD_CA } from '../adoptable/plan/found-cluster.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';

@@ -4,7 +4,7 @@ import { imageVersion } from '../facts/node-versions.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../model/control-plane-components.ts';
 import type { ControlPlaneComponent } from '../model/control-plane-components.ts';
-import { COMMAND_END, KUBELET_PATCH, componentPatch } from '../planners/files/patches.ts';
+import { COMMAND_END, KUBELET_PATCH, componentPatch } from '../planners/documents/patches.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { kubeadmFlags } from '../planners/settings/kubeadm-flags.ts';
 import { clientCertificate } from './client-certificate.ts';

@@ -51,7 +51,7 @@ export function initPhases(world: SimWorld, machine: SimMachine, { own, shared }
     { name: 'mark-control-plane', run: () => markControlPlane(api(), own.name) },
     { name: 'bootstrap-token', run: () => storeToken(api(), own.token, { document, authority: machine.text(CLUSTER_CA) }) },
     { name: 'kubelet-finalize', run: () => machine.start(KUBELET_UNIT) },
-    { name: 'addon', run: () => installAddons(api(), shared) },
+    { name: 'addon', run: () => installBuiltIns(api(), shared) },
   ];
 }
 
@@ -102,7 +102,7 @@ function storeToken(cluster: SimCluster, token: string, { document: { controlPla
   };
 }
 
-function installAddons(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
+function installBuiltIns(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
   const { kubernetesVersion = '', networking, dns, proxy } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
   const { images } = releaseNamed(kubernetesVersion);
   const workload = (image: string): WorkloadFact => ({ ...WORKLOAD, images: [image] });

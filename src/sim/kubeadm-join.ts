@@ -1,6 +1,6 @@
 import { ADMIN_CONF, BOOTSTRAP_KUBELET_CONF, CLUSTER_CA, KUBELET_CONF, PKI_DIR, SHARED_PKI_FILES } from '../facts/kubernetes-paths.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
-import { SA_KEY, SA_PUBLIC_KEYS } from '../facts/sa-keys.ts';
+import { SA_KEY, SA_PUBLIC_KEYS } from '../operations/keys/facts/sa-keys.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { ClusterDocument, KubeadmDocuments } from './kubeadm-documents.ts';

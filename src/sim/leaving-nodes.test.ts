@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Fleet } from '../app/look/observe-fleet.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import { reportedIn } from '../model/reported.ts';
@@ -21,7 +21,7 @@ import { settleWorld } from './sim-controllers.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
-import { PREVIEW } from '../app/flow/purpose.ts';
+import { PREVIEW } from '../app/consents/purpose.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { planAdoptionFinish } from '../app/adopt/end-adoption.ts';
-import { planClusterAdoption } from '../app/adopt/plan-cluster-adoption.ts';
-import type { PlannedAdoption } from '../app/adopt/plan-cluster-adoption.ts';
-import { sourceAtHand } from '../app/artifacts/artifact-source.ts';
+import { planAdoptionFinish } from '../operations/adopt/run/end-adoption.ts';
+import { planClusterAdoption } from '../operations/adopt/run/plan-cluster-adoption.ts';
+import type { PlannedAdoption } from '../operations/adopt/run/plan-cluster-adoption.ts';
+import { sourceAtHand } from '../app/releases/artifact-source.ts';
 import { readClusterFile } from '../app/files/cluster-file.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import { TRIAL } from '../app/flow/purpose.ts';
+import { TRIAL } from '../app/consents/purpose.ts';
 import type { SettleContext } from '../app/look/observe-settled.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { KUBELET_FLAGS, manifestPath } from '../facts/kubernetes-paths.ts';
@@ -57,9 +57,9 @@ async function adopt(world: SimWorld, draft: LoadedCluster): Promise<{ readonly 
     world.clock.drive(planClusterAdoption(loaded, { ...contextOf(operator), artifacts: sourceAtHand(release, artifacts) }));
   const planned = await plan(draft, new SimOperator(world));
   const loaded = await load(planned.loaded.text);
-  expect(problemsOf(world, await carryOut(world, (operator) => plan(loaded, operator), {}, { command: 'adopt' }))).toEqual([]);
+  expect(problemsOf(world, await carryOut(world, (operator) => plan(loaded, operator), {}, { command: 'adopt', runsDuringAdoption: true }))).toEqual([]);
   const finish = (operator: SimOperator) => world.clock.drive(planAdoptionFinish(loaded, contextOf(operator)));
-  expect(problemsOf(world, await carryOut(world, finish, {}, { command: 'adopt --finish' }))).toEqual([]);
+  expect(problemsOf(world, await carryOut(world, finish, {}, { command: 'adopt --finish', runsDuringAdoption: true }))).toEqual([]);
   expect((await planOn(world, loaded)).plan.steps).toEqual([]);
   return { planned, loaded };
 }

@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS } from '../facts/sa-keys.ts';
+import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS } from '../operations/keys/facts/sa-keys.ts';
 import { publicKeyBlocks } from '../model/pem.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';

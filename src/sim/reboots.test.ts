@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { NodeChoice } from '../app/maintenance/choose-nodes.ts';
+import type { NodeChoice } from '../operations/reboot/run/choose-nodes.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { REBOOT_WANTED } from '../facts/machine/reboot-state.ts';
 import { NodeScoped } from '../model/scope.ts';
-import { planReboots } from '../planners/maintenance/plan-reboots.ts';
+import { planReboots } from '../operations/reboot/plan/plan-reboots.ts';
 import { paintFor } from '../render/paint.ts';
 import { renderSummary } from '../render/summary.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
@@ -11,7 +11,7 @@ import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-
 import type { AttemptEnd, Command, Hooks } from './deployment.ts';
 import { applyOn, cordonsOn, loadedOf, planOn, rebootsOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
-import { MIRROR } from './reboot-effects.ts';
+import { MIRROR } from '../operations/reboot/testing/reboot-effects.ts';
 import { SimWorld } from './sim-world.ts';
 
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Fleet } from '../app/look/observe-fleet.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';

@@ -9,7 +9,7 @@ import { applyOn, loadedOf, resetMachinesOn } from './deployment.ts';
 import { NO_LINES } from './ledger-on-disk.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
-import { PREVIEW } from '../app/flow/purpose.ts';
+import { PREVIEW } from '../app/consents/purpose.ts';
 
 const loaded = loadedOf(clusterOf(plainEntry));
 

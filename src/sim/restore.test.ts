@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Restoring } from '../app/restore/restoring.ts';
+import type { Restoring } from '../app/deploy/restoring.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';

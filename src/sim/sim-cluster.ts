@@ -1,5 +1,5 @@
 import type { AddonObjects } from '../facts/addon-objects.ts';
-import type { AddonRecords } from '../facts/addons/addon-records.ts';
+import type { AddonRecords } from '../addons/facts/addon-records.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
 import type { EtcdAlarm, EtcdDatabase } from '../model/etcd-database.ts';
 import type { BootstrapTokenFact, ClusterFacts, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';

@@ -1,13 +1,13 @@
 import { compileActions } from '../actions/compile.ts';
 import { AppError } from '../errors/app-error.ts';
-import { liveAddonsScript } from '../facts/addons/live-addons.ts';
+import { liveAddonsScript } from '../addons/facts/live-addons.ts';
 import { API_CLIENTS_SCRIPT } from '../facts/api-clients.ts';
 import { BOOT_AGE_SCRIPT } from '../facts/boot-age.ts';
-import { TOKEN_SECRETS_SCRIPT } from '../facts/token-secrets.ts';
+import { TOKEN_SECRETS_SCRIPT } from '../operations/keys/facts/token-secrets.ts';
 import { LEDGER_STATE } from '../facts/ledger/ledger-script.ts';
 import { overviewScript, clusterScript, etcdScript } from '../facts/observe/cluster-script.ts';
 import { statusScript } from '../facts/observe/status-view.ts';
-import type { Fleet } from '../app/look/observe-fleet.ts';
+import type { Fleet } from '../app/fleet/fleet.ts';
 import type { Host, LockAnswer, LockHolder, HostRunEvent, RunRequest } from '../hosts/host.ts';
 import { watchedObjects } from '../parts/lists-of.ts';
 import type { HostId } from '../plan/plan.ts';
@@ -30,8 +30,8 @@ import { conditionsScript } from '../facts/workloads/conditions.ts';
 import { encodeWorkloads } from './encode-workloads.ts';
 import { WORKLOADS_SCRIPT } from '../facts/workloads/workloads-script.ts';
 import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
-import { updatesAnswer } from './reboot-effects.ts';
-import { SURVEY_MARK } from '../facts/adoption/survey.ts';
+import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
+import { SURVEY_MARK } from '../adoptable/facts/survey.ts';
 import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */

@@ -19,7 +19,7 @@ import type { WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
 import { addressesOf } from '../model/dual-stack.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
-import { LOCAL_BALANCERS } from '../planners/adopt/found-cluster.ts';
+import { LOCAL_BALANCERS } from '../adoptable/plan/found-cluster.ts';
 
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const API_SERVER = `${PKI_DIR}/apiserver.crt`;

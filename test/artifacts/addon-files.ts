@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { AddonPlan } from '../../src/app/addons/plan-addons.ts';
+import type { AddonPlan } from '../../src/addons/run/plan-addons.ts';
 
 /** Short forms for the tests of `AddonBench`. No pod starts there, so no entry waits. */
 

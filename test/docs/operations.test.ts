@@ -15,7 +15,7 @@ import { SimMachine } from '../../src/sim/sim-machine.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
 import { blocksUnder } from './documents.ts';
 import { simulatedVerbs } from './simulated-verbs.ts';
-import { MIRROR } from '../../src/sim/reboot-effects.ts';
+import { MIRROR } from '../../src/operations/reboot/testing/reboot-effects.ts';
 
 const FILE = `apiVersion: kubewright.dev/v1alpha1
 kind: Cluster

@@ -1,7 +1,7 @@
 import { applyCluster } from '../../src/app/run/apply-cluster.ts';
 import * as clusterFile from '../../src/app/files/cluster-file.ts';
 import * as editedFile from '../../src/app/files/save-edited-file.ts';
-import type { Reach } from '../../src/app/look/look-at-leaving.ts';
+import type { Reach } from '../../src/app/fleet/fleet.ts';
 import * as reset from '../../src/app/reset/plan-cluster-reset.ts';
 import { planWithArtifacts } from '../../src/app/deploy/plan-cluster.ts';
 import type { Verbs } from '../../src/app/verbs.ts';
@@ -12,7 +12,7 @@ import { pollClockOf } from '../../src/app/run/poll-clock.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import type { SimWorld } from '../../src/sim/sim-world.ts';
 import { NO_PACKING } from '../../src/artifacts/packed-artifacts.ts';
-import { planNodeCordons, planNodeReboots } from '../../src/app/maintenance/plan-maintenance.ts';
+import { planNodeCordons, planNodeReboots } from '../../src/operations/reboot/run/plan-maintenance.ts';
 
 /** The verbs of one command line, with a real cluster file and simulated machines. The checks after a run need pods, so they find nothing here. */
 export function simulatedVerbs(world: SimWorld): Partial<Verbs> {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { chooseSource } from '../../src/app/artifacts/artifact-source.ts';
+import { chooseSource } from '../../src/app/releases/artifact-source.ts';
 import { lockDifferences } from '../../src/app/artifacts/lock-differences.ts';
 import type { ImageArchiveName } from '../../src/artifacts/artifact.ts';
 import type { MakerName } from '../../src/artifacts/maker.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { chooseSource } from '../../src/app/artifacts/artifact-source.ts';
+import { chooseSource } from '../../src/app/releases/artifact-source.ts';
 import { lockDifferences } from '../../src/app/artifacts/lock-differences.ts';
 import { anyClusterArtifacts, clusterArtifacts } from '../../src/artifacts/artifact.ts';
 import { release } from '../../src/catalogue/catalogue.ts';

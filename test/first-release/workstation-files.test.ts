@@ -5,7 +5,7 @@ import { readLock } from '../../src/app/artifacts/artifact-lock.ts';
 import { lockDifferences } from '../../src/app/artifacts/lock-differences.ts';
 import { neededArtifacts } from '../../src/app/artifacts/needed-artifacts.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
-import { journalDirectory, leftByLastRun } from '../../src/app/run/run-journal.ts';
+import { journalDirectory, leftByLastRun } from '../../src/app/journal/run-journal.ts';
 import { lastRunOf } from '../../src/app/inspect/status.ts';
 import { hostArchitecture } from '../../src/artifacts/architecture.ts';
 import { artifactVersion, clusterArtifacts } from '../../src/artifacts/artifact.ts';

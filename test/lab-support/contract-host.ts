@@ -1,7 +1,7 @@
 import type { Action } from '../../src/actions/action.ts';
 import { kindOf } from '../../src/actions/kinds.ts';
 import { observeHost, readCluster } from '../../src/app/look/observe-fleet.ts';
-import type { Fleet } from '../../src/app/look/observe-fleet.ts';
+import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import type { ProbeRequest } from '../../src/facts/probe-request.ts';
 import type { View } from '../../src/facts/snapshot.ts';
 import type { Host, HostRunEvent, RunRequest } from '../../src/hosts/host.ts';

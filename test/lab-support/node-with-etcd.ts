@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Fleet } from '../../src/app/look/observe-fleet.ts';
+import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { toHostId } from '../../src/plan/plan.ts';
 import type { HostBench } from '../protocol/host-bench.ts';

@@ -17,11 +17,11 @@ import { constant, sharedDocument, text } from '../../src/model/scope.ts';
 import type { Slot } from '../../src/plan/plan.ts';
 import type { ApiUpstream } from '../../src/planners/files/api-proxy.ts';
 import { hostsText } from '../../src/planners/files/system.ts';
-import type { FlagEdit } from '../../src/planners/repair/manifest-edit.ts';
-import type { Planning } from '../../src/planners/deploy/planning.ts';
+import type { FlagEdit } from '../../src/operations/audit/plan/manifest-edit.ts';
+import type { Planning } from '../../src/planners/planning/planning.ts';
 import type { OwnServer } from '../../src/planners/board/step-types.ts';
-import type { AuditView } from '../../src/rules/audit/audit-view.ts';
-import { passForeign } from '../../src/rules/audit/pass-foreign.ts';
+import type { AuditView } from '../../src/operations/audit/rules/audit-view.ts';
+import { passForeign } from '../../src/operations/audit/rules/pass-foreign.ts';
 
 interface ClusterConfiguration {
   controlPlaneEndpoint: string;

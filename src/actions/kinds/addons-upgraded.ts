@@ -9,7 +9,7 @@ import { withCluster } from '../predict.ts';
 import { upgradeCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { resourceOf } from './wait.ts';
-import { AWAIT_COREDNS, AWAIT_KUBE_PROXY, PATIENCE_SECONDS } from './addon-rollouts-shell.ts';
+import { AWAIT_COREDNS, AWAIT_KUBE_PROXY, PATIENCE_SECONDS } from '../../addons/actions/addon-rollouts-shell.ts';
 
 /** kubeadm's add-ons, CoreDNS and kube-proxy, have the images of this release. */
 export interface AddonsUpgradedAction {

@@ -22,7 +22,7 @@ export interface ConfigMapEntryAction {
   readonly key: string;
   /** The entry as the plan saw it. If it holds something else, the action fails as drifted. */
   readonly was: Foreign;
-  /** A text that may go into shared objects. Observed texts must pass `rules/audit/pass-foreign.ts` first. */
+  /** A text that may go into shared objects. Observed texts must pass `operations/audit/rules/pass-foreign.ts` first. */
   readonly text: ClusterScoped<string>;
   /** Reference to `text` in the plan. */
   readonly content: TextRef;

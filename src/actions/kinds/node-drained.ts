@@ -7,7 +7,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
-import { AWAIT_COREDNS } from './addon-rollouts-shell.ts';
+import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import type { DrainPolicy } from '../../model/rollout.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import type { Eviction } from './evict-shell.ts';

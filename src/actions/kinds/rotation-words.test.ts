@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../action.ts';
 import { kindOf } from '../kinds.ts';
-import { adoptionExamples } from '../testing/adoption-examples.ts';
-import { caRotationExamples } from '../testing/ca-rotation-examples.ts';
-import { saKeyExamples } from '../testing/sa-key-examples.ts';
+import { adoptionExamples } from '../../operations/adopt/testing/adoption-examples.ts';
+import { caRotationExamples } from '../../operations/keys/testing/ca-rotation-examples.ts';
+import { saKeyExamples } from '../../operations/keys/testing/sa-key-examples.ts';
 
 const wordsOf = (actions: readonly Action[]): string => `\n${actions.map((action) => kindOf(action).words()).join('\n')}\n`;
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_ROTATION_DIR } from '../../facts/sa-keys.ts';
+import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_ROTATION_DIR } from '../../operations/keys/facts/sa-keys.ts';
 import type { Action } from '../action.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 import type { CompiledRun } from '../testing/run-compiled.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { actionExamples as examples } from '../testing/action-examples.ts';
-import { adoptionExamples } from '../testing/adoption-examples.ts';
-import { caRotationExamples } from '../testing/ca-rotation-examples.ts';
-import { saKeyExamples } from '../testing/sa-key-examples.ts';
+import { adoptionExamples } from '../../operations/adopt/testing/adoption-examples.ts';
+import { caRotationExamples } from '../../operations/keys/testing/ca-rotation-examples.ts';
+import { saKeyExamples } from '../../operations/keys/testing/sa-key-examples.ts';
 import { actionKinds, kindOf } from '../kinds.ts';
 
 it('has an example of every kind', () =>

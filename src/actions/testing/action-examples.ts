@@ -4,7 +4,7 @@ import { constant } from '../../model/scope.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
-import { addonExamples } from './addon-examples.ts';
+import { addonExamples } from '../../addons/testing/addon-examples.ts';
 
 const token: Slot<'text'> = { slot: slotId('join-token'), type: 'text', secret: true, shown: 'bootstrap token of this run' };
 const blob = { artifact: 'kubelet', sha256: 'd1', sizeBytes: 5 };

@@ -8,7 +8,7 @@ import { slotId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
 import { kubeProxyModes } from '../../model/kube-proxy-mode.ts';
-import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from './addon-examples.ts';
+import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from '../../addons/testing/addon-examples.ts';
 import { constant } from '../../model/scope.ts';
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */

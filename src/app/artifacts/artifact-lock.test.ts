@@ -8,8 +8,8 @@ import { presumedRelease, release } from '../../catalogue/catalogue.ts';
 import { artifactLockSchema } from '../../contract/artifact-lock.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, underLock, writeLock } from './artifact-lock.ts';
-import type { ArtifactSource } from './artifact-source.ts';
-import { sourceAtHand } from './artifact-source.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
+import { sourceAtHand } from '../releases/artifact-source.ts';
 
 let root = '';
 let clusterFile = '';

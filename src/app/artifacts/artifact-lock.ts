@@ -10,7 +10,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource, ObtainedArtifacts } from './artifact-source.ts';
+import type { ArtifactSource, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import type { ArtifactAtHand } from './lock-differences.ts';
 import { joinParts, lockDifferences } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';

@@ -18,8 +18,8 @@ import { compareVersions } from '../../model/kubernetes-version.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 import { knownRelease, settleRelease } from '../releases/settle-release.ts';
-import type { ChosenMaker, ImagesChoice } from './choose-maker.ts';
-import { chooseImages, chooseMaker, makerInCache, makerWords } from './choose-maker.ts';
+import type { ChosenMaker, ImagesChoice } from '../releases/choose-maker.ts';
+import { chooseImages, chooseMaker, makerInCache, makerWords } from '../releases/choose-maker.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 
 /** A selection of artifacts. Without names, `ensure` takes the artifacts that clusters need, and the other commands take all. */

@@ -1,12 +1,12 @@
 import type { Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { pinAddons } from '../addons/pin-addons.ts';
-import { Workshop } from '../addons/workshop.ts';
-import { workstationPrograms } from '../addons/workstation-programs.ts';
+import { pinAddons } from '../../addons/run/pin-addons.ts';
+import { Workshop } from '../../addons/run/workshop.ts';
+import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, writeLock } from './artifact-lock.ts';
-import type { ArtifactSource, SourceWish, ObtainedArtifacts } from './artifact-source.ts';
+import type { ArtifactSource, SourceWish, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';

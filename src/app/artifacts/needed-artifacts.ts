@@ -7,7 +7,7 @@ import type { Parts } from '../../parts/parts-of.ts';
 import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plansEtcdBridge, plannedParts } from '../../planners/deploy/plan-deploy.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource, WantedArtifacts } from './artifact-source.ts';
+import type { ArtifactSource, WantedArtifacts } from '../releases/artifact-source.ts';
 
 interface Group {
   readonly names: readonly string[];

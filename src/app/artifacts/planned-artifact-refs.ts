@@ -4,8 +4,8 @@ import type { Release } from '../../catalogue/release.ts';
 import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
 import { anyClusterArtifacts, artifactFileName, artifactVersion } from '../../artifacts/artifact.ts';
 import type { PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
-import type { ArtifactRefs } from '../../planners/machine/artifact-refs.ts';
-import type { ObtainedArtifacts, PublishedFor } from './artifact-source.ts';
+import type { ArtifactRefs } from '../../planners/planning/artifact-refs.ts';
+import type { ObtainedArtifacts, PublishedFor } from '../releases/artifact-source.ts';
 
 /** Artifacts in the form that plans use. `published` contains the addresses from which nodes download programs themselves. */
 export function artifactRefsOf(obtained: ObtainedArtifacts, published?: PublishedFor): ByArchitecture<ArtifactRefs> {

@@ -1,4 +1,4 @@
-import type { SourceWish } from './artifact-source.ts';
+import type { SourceWish } from '../releases/artifact-source.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 const BUNDLE = 'bundle:';

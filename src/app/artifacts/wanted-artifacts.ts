@@ -5,7 +5,7 @@ import { architectureNamed } from '../../catalogue/architectures.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import type { ArtifactSource, WantedArtifacts } from './artifact-source.ts';
+import type { ArtifactSource, WantedArtifacts } from '../releases/artifact-source.ts';
 
 interface Observed {
   readonly cluster: Pick<Cluster, 'nodes'>;

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { Purpose } from '../flow/purpose.ts';
+import type { Purpose } from './purpose.ts';
 
 /** Each takes the name of an add-on, as in `--allow remove-addon=shop`. `--yes` does not include them. */
 export const ADDON_CODES = ['remove-addon', 'take-over', 'replace', 'delete-crds', 'delete-namespaces', 'delete-claims', 'skip-hooks'] as const;

@@ -2,7 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { DepartureConsent, Removal } from '../../planners/changes/departures.ts';
 import type { Consent, Consents } from './consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
-import type { Purpose } from '../flow/purpose.ts';
+import type { Purpose } from './purpose.ts';
 
 /** Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them. `--dead NODE` needs no `--allow`. */
 export const MEMBERSHIP_CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];

@@ -6,9 +6,9 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
 import { readLock } from '../artifacts/artifact-lock.ts';
-import { fromMirror, publishedFor } from '../artifacts/artifact-source.ts';
+import { fromMirror, publishedFor } from '../releases/artifact-source.ts';
 import { everything } from '../artifacts/wanted-artifacts.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
 import { checkConsents } from '../consents/check-consents.ts';
@@ -18,7 +18,7 @@ import { doubtLines, refuseDisputed } from '../refusals/refuse-disputed.ts';
 import type { PreflightContext } from './preflight.ts';
 import type { Consents } from '../consents/consents.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight } from './preflight.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 
 export interface Checked {

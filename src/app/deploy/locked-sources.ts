@@ -1,7 +1,7 @@
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { lockOf, readLock, refuseDifferences, underLock } from '../artifacts/artifact-lock.ts';
-import type { ArtifactSource, SourceWish } from '../artifacts/artifact-source.ts';
+import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
 import { extendedLock, withAddonPins } from '../artifacts/lock-differences.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { releaseBetween } from '../releases/release-between.ts';

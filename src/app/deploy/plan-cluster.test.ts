@@ -8,14 +8,14 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
 import { artifactRefsOf, predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
-import type { ArtifactSource } from '../artifacts/artifact-source.ts';
-import { sourceAtHand } from '../artifacts/artifact-source.ts';
+import type { ArtifactSource } from '../releases/artifact-source.ts';
+import { sourceAtHand } from '../releases/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { planCluster } from './plan-cluster.ts';
 import type { Consent } from '../consents/consents.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 
 const release = findRelease('1.36.3') as Release;
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: digestOfCluster(demoCluster), warnings: [] };

@@ -1,11 +1,11 @@
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
-import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../artifacts/artifact-source.ts';
+import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../releases/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import type { Reach } from '../look/look-at-leaving.ts';
+import type { Reach } from '../fleet/fleet.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
-import type { Restoring } from '../restore/restoring.ts';
+import type { Restoring } from './restoring.ts';
 
 export interface PlanContext extends SettleContext {
   readonly onArtifact?: (event: ArtifactEvent) => void;

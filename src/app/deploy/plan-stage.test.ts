@@ -8,11 +8,11 @@ import type { ClusterEntry } from '../../planners/testing/any-cluster.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { runningSnapshot } from '../../planners/testing/running.ts';
 import { withVersion } from '../../planners/testing/with-version.ts';
-import { sourceAtHand } from '../artifacts/artifact-source.ts';
+import { sourceAtHand } from '../releases/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { PlannedCluster } from './plan-context.ts';
 import { planStage } from './plan-stage.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 
 const [FROM, BETWEEN, TO] = ['1.35.12', '1.36.3', '1.37.2'] as const;
 const old = runningSnapshot(clusterOf({ ...plainEntry, version: FROM }));

@@ -14,7 +14,7 @@ import type { Consent, Consents } from '../consents/consents.ts';
 import { preflight } from './preflight.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
 const nodes = expectedOf(demoCluster).nodes;

@@ -8,17 +8,11 @@ import type { PollClock } from '../../util/poll.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import type { VerifyRequest } from '../inspect/verify.ts';
 import { verifyCluster } from '../inspect/verify.ts';
+import type { Verification } from '../flow/operation.ts';
 
 /** Time for changes to take effect. A `verify` that runs at the same time also ends within it. */
 const SETTLES_WITHIN_MS = 30_000;
 const LOOK_EVERY_MS = 5000;
-
-/** The result of the checks of `verify` after a run. */
-export interface Verification {
-  readonly report: ReportJson;
-  /** Same as the exit code of `verify`. */
-  readonly exitCode: number;
-}
 
 export interface AfterRun {
   readonly verify?: typeof verifyCluster;

@@ -2,7 +2,7 @@ import type { ReadFile } from '../../spec/files/read-files.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { readClusterFile, secretSources } from '../files/cluster-file.ts';
 import { readControlPlaneFile } from '../files/read-control-plane-file.ts';
-import { readableSecrets } from '../run/operator-secrets.ts';
+import { readableSecrets } from '../files/operator-secrets.ts';
 
 /** API servers log the URL of a webhook that fails, and it may be the only secret of that webhook. A pattern also finds it in a kubeconfig that is not valid. */
 const OF_KUBECONFIG = /\b(?:server|token|password)"?:\s*["']?([^\s"',}]{8,})/g;

@@ -1,6 +1,6 @@
 import type { EstimateJson, PlanStepJson } from '../../contract/plan.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
-import { journalDirectory } from '../run/run-journal.ts';
+import { journalDirectory } from '../journal/run-journal.ts';
 import { forecast } from './forecast.ts';
 import type { StepHistory } from './step-history.ts';
 import { readStepHistory } from './step-history.ts';

@@ -1,5 +1,5 @@
 import type { PlanStepJson } from '../../contract/plan.ts';
-import { PARALLEL_STEPS } from '../run/parallel-steps.ts';
+import { PARALLEL_STEPS } from '../plans/parallel-steps.ts';
 
 type ForecastStep = Pick<PlanStepJson, 'id' | 'on' | 'needs' | 'takesDown'>;
 

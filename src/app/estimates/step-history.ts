@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type { PlanStepJson } from '../../contract/plan.ts';
 import type { RunEvent } from '../../engine/events.ts';
-import { listJournals, readJournal } from '../run/journal-file.ts';
+import { listJournals, readJournal } from '../journal/journal-file.ts';
 
 /** Together these limit what an estimate adds to the time of a plan. The newest journal is always read. */
 const MOST_JOURNALS = 30;

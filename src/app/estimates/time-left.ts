@@ -1,6 +1,6 @@
 import type { PlanJson } from '../../contract/plan.ts';
 import type { RunEvent } from '../../engine/events.ts';
-import { PARALLEL_STEPS } from '../run/parallel-steps.ts';
+import { PARALLEL_STEPS } from '../plans/parallel-steps.ts';
 import { forecast } from './forecast.ts';
 
 /**

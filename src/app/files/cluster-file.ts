@@ -14,8 +14,8 @@ import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblem } from '../../spec/problem.ts';
 import type { Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
-import { whyMissing } from '../run/operator-secrets.ts';
-import { whyUnreadable } from '../look/readable-files.ts';
+import { whyMissing } from './operator-secrets.ts';
+import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
 

@@ -1,5 +1,5 @@
-import type { Verification } from '../deploy/verify-applied.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import type { ReportJson } from '../../contract/report.ts';
 
 /** Checks the cluster. `onProgress` receives one line per activity. */
 export type Verify = (onProgress: (line: string) => void) => Promise<Verification>;
@@ -8,6 +8,8 @@ export type Verify = (onProgress: (line: string) => void) => Promise<Verificatio
 export interface Operation<P extends RunnablePlan> {
   /** The command without its flags, for the journal. */
   readonly command: string;
+  /** Other operations are rejected while an adoption is unfinished. */
+  readonly runsDuringAdoption?: boolean;
   /** Looks at the machines and plans. Changes nothing. */
   readonly plan: () => Promise<P>;
   /** Writes files on the workstation, after the user has agreed and before the first step. */
@@ -16,4 +18,11 @@ export interface Operation<P extends RunnablePlan> {
   readonly verify?: (planned: P) => Verify | undefined;
   /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */
   readonly planNext?: ((reached: string) => Promise<P>) | undefined;
+}
+
+/** The result of the checks of `verify` after a run. */
+export interface Verification {
+  readonly report: ReportJson;
+  /** Same as the exit code of `verify`. */
+  readonly exitCode: number;
 }

@@ -1,6 +1,6 @@
 import type { EventFields } from '../../contract/event.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { Verification } from '../deploy/verify-applied.ts';
+import type { Verification } from './operation.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-cluster.ts';
 import type { Verify } from './operation.ts';

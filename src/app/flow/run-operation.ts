@@ -28,10 +28,9 @@ export type OperationEnd<P> =
  * nothing fails and the checks find nothing.
  */
 export async function runOperation<P extends RunnablePlan>(operation: Operation<P>, requester: Requester<P>, runner: Runner): Promise<OperationEnd<P>> {
-  const { command, planNext } = operation;
+  const { command, planNext, runsDuringAdoption = false } = operation;
   const carryOut = async (planned: P, reached?: string): Promise<OperationEnd<P>> => {
-    // A full etcd could not record the end of an adoption.
-    if (planned.json.steps.length > 0 && !/^(adopt|etcd defrag)/.test(command)) refuseDuringAdoption(planned.snapshot);
+    if (planned.json.steps.length > 0 && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
     requester.show(planned);
     if (planned.json.steps.length > 0 && !(await requester.agrees(planned))) return { kind: 'declined', planned, reached };
     await operation.beforeRun?.(planned);

@@ -8,7 +8,7 @@ import { toHostId } from '../../plan/plan.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { controlPlanesOf } from '../../rules/verify/expected-cluster.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
 
 const TIMEOUT_MS = 15_000;

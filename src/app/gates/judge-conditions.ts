@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
 import type { RolloutCondition } from '../../model/rollout.ts';
 import type { ClusterReader } from '../look/cluster-reader.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 const TIMEOUT_MS = 120_000;
 /** Such conditions take minutes, and each look starts a kubectl for each. */

@@ -12,7 +12,7 @@ import { encryptionVerdict } from './encryption-verdict.ts';
 import { judgeAgreement } from './judge-agreement.ts';
 import { joinableVerdict } from './joinable-verdict.ts';
 import { observeHost } from '../look/observe-fleet.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';

@@ -12,8 +12,8 @@ import { certificateExpiry, certificatesOn } from '../../rules/verify/certificat
 import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-cluster.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import { copyProbes } from '../keys/copied-logins.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import { copyProbes } from './copied-logins.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
 import { withAdvice } from '../look/unseen-fact.ts';
 

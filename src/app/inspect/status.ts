@@ -11,14 +11,14 @@ import { endpointServer, expectedOf } from '../../rules/verify/expected-cluster.
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { runningScripts } from '../locks/collect-runs.ts';
 import { isOursAndDead } from '../locks/lock-owner.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import type { StatusSnapshot } from '../look/observe-status.ts';
 import { observeStatus } from '../look/observe-status.ts';
-import { journalDirectory, lastRun, unreadWords } from '../run/run-journal.ts';
+import { journalDirectory, lastRun, unreadWords } from '../journal/run-journal.ts';
 import type { DepartedNodes } from '../../facts/departed-nodes.ts';
 import { lookAtDeparted } from '../look/look-at-departed.ts';
 import type { ReturnedMachine } from '../look/look-at-departed.ts';
-import type { Reach } from '../look/look-at-leaving.ts';
+import type { Reach } from '../fleet/fleet.ts';
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
 import { observeAddonHealth } from './observe-addons.ts';
 import { outsideAccessOf } from './outside-access.ts';

@@ -27,7 +27,7 @@ import { count } from '../../util/count.ts';
 import { readinessOf } from '../look/api-readiness.ts';
 import { HEAD_START_MS, runsApiServer } from '../look/look-at-fleet.ts';
 import { observeFleet } from '../look/observe-fleet.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { observePodView } from '../look/observe-pod-view.ts';
 import { observeReach } from '../look/observe-reach.ts';
 import { partListsOf } from '../look/part-lists-of.ts';

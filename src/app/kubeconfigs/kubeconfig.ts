@@ -12,7 +12,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { notWritten } from '../files/not-written.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { firstAgreed } from './first-agreed.ts';
 import { writeWhole } from '../files/write-whole.ts';

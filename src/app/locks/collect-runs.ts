@@ -3,7 +3,7 @@ import type { RunFact } from '../../facts/host-facts.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /** A script of an earlier run that is still running on its host. */
 export interface RunningScript {

@@ -5,7 +5,7 @@ import type { Host, LockAnswer, LockHolder } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { isOursAndDead, lockedBy, ownerOfThisProcess } from './lock-owner.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { pollUntil } from '../../util/poll.ts';
 import type { PollClock } from '../../util/poll.ts';
 

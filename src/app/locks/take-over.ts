@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { LockFact } from '../../facts/host-facts.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { lockedBy, ownerOfThisProcess } from './lock-owner.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /** Long enough to release the lock at once. */
 const TTL_MS = 10_000;

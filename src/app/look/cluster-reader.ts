@@ -8,7 +8,7 @@ import type { ApiReadiness } from './api-readiness.ts';
 import { readinessOf } from './api-readiness.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { askForMembers, askForOverview } from './observe-fleet.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import { sharedLook } from './shared-look.ts';

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /**
  * Machines to look at when these nodes change. If all of them are workers, these are the workers and the control planes. Otherwise it is the whole fleet,

@@ -3,7 +3,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { isOnlyJoins } from '../../planners/deploy/only-joins.ts';
 import type { DeployAnswer } from '../../planners/deploy/plan-deploy.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /** Nodes of the file that were not looked at. */
 export function notLookedAt({ nodes }: Pick<Cluster, 'nodes'>, looked: Fleet): readonly string[] {

@@ -3,7 +3,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostTraces, joinProbes } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { unknown } from '../../plan/fact.ts';
-import type { Reach } from './look-at-leaving.ts';
+import type { Reach } from '../fleet/fleet.ts';
 import { observeHost } from './observe-fleet.ts';
 
 /** A machine whose node was removed while it was unreachable. It is back with its old configuration. */

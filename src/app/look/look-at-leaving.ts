@@ -8,19 +8,11 @@ import { toHostId } from '../../plan/plan.ts';
 import { formerMachine } from '../../planners/changes/departures.ts';
 import { hostsToUndo } from '../../planners/changes/sort-changes.ts';
 import { removalProbes } from '../../planners/removal/remove-node.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { observeSettled } from './observe-settled.ts';
 import type { SettleContext } from './observe-settled.ts';
-
-/** A machine that the cluster file no longer names. */
-export interface FormerMachine {
-  readonly name: string;
-  /** Address in the Node object. */
-  readonly address: string;
-}
-
-/** Opens connections to machines that the cluster file does not name. */
-export type Reach = (machines: readonly FormerMachine[]) => Fleet;
+import type { FormerMachine } from '../fleet/fleet.ts';
+import type { Reach } from '../fleet/fleet.ts';
 
 /** Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine. Leaves out addresses that a node of the file has. */
 function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {

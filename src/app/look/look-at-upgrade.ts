@@ -11,7 +11,7 @@ import { compareVersions, isRelease } from '../../model/kubernetes-version.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { UpgradeInput } from '../../rules/preflight/preflight-input.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
 
 /** An audit log may have to be read. */

@@ -20,12 +20,10 @@ import { lookAtFleet } from './look-at-fleet.ts';
 import type { FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
-
-/** The machines of one command, by host. */
-export type Fleet = ReadonlyMap<HostId, Host>;
 
 /** Looks at every host in one round trip each. Reads the cluster in one more, through one of `controlPlanes` that answers. */
 export async function observeFleet(

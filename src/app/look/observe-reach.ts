@@ -4,7 +4,7 @@ import { reachScript } from '../../facts/pod-view/reach-script.ts';
 import type { ReachTargets } from '../../facts/pod-view/reach-script.ts';
 import { known } from '../../plan/fact.ts';
 import type { Fact } from '../../plan/fact.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import type { Host } from '../../hosts/host.ts';
 import { unseenFact } from './unseen-fact.ts';
 

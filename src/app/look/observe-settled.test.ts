@@ -6,7 +6,7 @@ import type { Host, HostRunEvent } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { observeSettled } from './observe-settled.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 
 const NOW = 1000;
 const dead = `${userInfo().username}@${hostname()} pid ${spawnSync('true').pid}`;

@@ -9,9 +9,9 @@ import type { RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
 import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { takeOverLocks } from '../locks/take-over.ts';
-import type { Purpose } from '../flow/purpose.ts';
+import type { Purpose } from '../consents/purpose.ts';
 
 /** Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones. */
 const MOST_LOOKS = 5;

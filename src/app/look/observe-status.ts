@@ -7,7 +7,7 @@ import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { lookAtFleet } from './look-at-fleet.ts';
 import type { Seen } from './look-at-fleet.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { observeHost } from './observe-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
 

@@ -12,7 +12,7 @@ import { scaled } from '../../hosts/timeout-factor.ts';
 import type { PortSettings } from '../../model/node-ports.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { Fleet } from './observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /** Short, because machines dial only after all have answered, and listeners end after a fixed time. */
 const LISTEN_TIMEOUT_MS = 5000;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
-import { journalDirectory } from '../run/run-journal.ts';
+import { journalDirectory } from '../journal/run-journal.ts';
 import { listRuns, readRun } from './run-records.ts';
 
 let state = '';

@@ -6,8 +6,8 @@ import type { RunEvent } from '../../engine/events.ts';
 import { decodeJournal } from '../../engine/journal.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { isOursAndDead } from '../locks/lock-owner.ts';
-import { listJournals } from '../run/journal-file.ts';
-import { journalDirectory } from '../run/run-journal.ts';
+import { listJournals } from '../journal/journal-file.ts';
+import { journalDirectory } from '../journal/run-journal.ts';
 
 const MOST_RUNS = 100;
 /** Enough for the first record of a journal, and for the last one of a finished run. */

@@ -3,7 +3,7 @@ import type { PlanJson } from '../../contract/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { HostId, SlotId } from '../../plan/plan.ts';
 import type { RefusedStep } from '../../planners/board/draft-board.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { expectedOf } from '../../rules/verify/expected-cluster.ts';

@@ -6,7 +6,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import type { RotationObstacle } from '../../planners/rotate/rotation-obstacle.ts';
+import type { RotationObstacle } from '../../planners/encryption/rotation-obstacle.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { count } from '../../util/count.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';

@@ -6,7 +6,7 @@ import { publishedReleases } from '../../artifacts/published-releases.ts';
 import { defaultVersion, isForNewClusters, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
-import { makerInCache } from '../artifacts/choose-maker.ts';
+import { makerInCache } from './choose-maker.ts';
 import { rememberedReleases } from './remembered-tags.ts';
 import { knownRelease } from './settle-release.ts';
 

@@ -8,7 +8,7 @@ import { startUpstream } from '../../artifacts/testing/upstream-server.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { release } from '../../catalogue/catalogue.ts';
 import { artifactLockJson } from '../../contract/artifact-lock.ts';
-import type { ChosenMaker } from '../artifacts/choose-maker.ts';
+import type { ChosenMaker } from './choose-maker.ts';
 import { rememberedReleases } from './remembered-tags.ts';
 import { knownRelease, settleRelease } from './settle-release.ts';
 import { fakeKubeadm, kubeadmScript } from './testing/kubeadm-entry.ts';

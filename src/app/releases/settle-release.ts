@@ -14,7 +14,7 @@ import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
-import type { ChosenMaker } from '../artifacts/choose-maker.ts';
+import type { ChosenMaker } from './choose-maker.ts';
 import { askKubeadm, asTags, tagsInConstants } from './kubeadm-tags.ts';
 import { rememberTags, rememberedTags } from './remembered-tags.ts';
 

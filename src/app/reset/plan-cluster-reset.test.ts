@@ -9,7 +9,7 @@ import { planClusterReset } from './plan-cluster-reset.ts';
 import type { PlannedReset } from './plan-cluster-reset.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
-import { PREVIEW } from '../flow/purpose.ts';
+import { PREVIEW } from '../consents/purpose.ts';
 
 const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
 

@@ -11,7 +11,7 @@ import { count } from '../../util/count.ts';
 import { checkConsentedNodes } from '../consents/check-consents.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';

@@ -10,7 +10,7 @@ import { toHostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { applyCluster } from './apply-cluster.ts';
 import type { ApplyOutcome } from './apply-cluster.ts';
-import { readJournal } from './journal-file.ts';
+import { readJournal } from '../journal/journal-file.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';

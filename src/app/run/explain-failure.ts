@@ -10,7 +10,7 @@ import type { HostId } from '../../plan/plan.ts';
 import type { FailureEvidence } from '../../rules/diagnosis/cause.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
 import { troubleLines } from '../../rules/diagnosis/trouble-lines.ts';
-import type { Fleet } from '../look/observe-fleet.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import { RESTARTED } from '../../hosts/run-outcome.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 

@@ -1,7 +1,7 @@
 import type { CliContext } from '../context.ts';
 
 /** Proposals for an incomplete word. stricli passes the context of the command as `this`. */
-type Propose = (this: CliContext, partial: string) => Promise<readonly string[]>;
+export type Propose = (this: CliContext, partial: string) => Promise<readonly string[]>;
 
 /** Names of labs on this machine. */
 export const proposeLabNames: Propose = async function () {
@@ -13,11 +13,6 @@ export const proposeMachineNames: Propose = async function (partial) {
   const machines = await machinesOf(this);
   const isOneOf = (name: string): boolean => machines.filter((machine) => machine.name === name).length > 1;
   return machines.map(({ lab, name }) => (partial.includes('/') || isOneOf(name) ? `${lab}/${name}` : name));
-};
-
-/** Codes of the audit's rules. */
-export const proposeRuleCodes: Propose = async function () {
-  return (await this.verbs.audit()).ruleCodes();
 };
 
 export const proposeArtifactNames: Propose = async function () {

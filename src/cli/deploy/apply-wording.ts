@@ -1,5 +1,5 @@
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
-import type { Verification } from '../../app/deploy/verify-applied.ts';
+import type { Verification } from '../../app/flow/operation.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { Closing } from '../../render/closing.ts';
 import { renderFileEdit } from '../../render/file-diff.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type * as OpenAudit from '../../app/audit/open-audit.ts';
+import type * as OpenAudit from '../../app/fleet/open-named-hosts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';

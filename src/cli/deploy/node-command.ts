@@ -9,7 +9,7 @@ import type { Placed } from '../flags/parse-placed.ts';
 import { parsePlaced } from '../flags/parse-placed.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
-import { maintenanceRoutes } from '../maintenance/maintenance-commands.ts';
+import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 
 const applyFlags = {
   ...fileFlag,
@@ -104,7 +104,8 @@ const replace = buildCommand<ReplaceFlags, [string]>({
 
 /** Each command of this file edits the list of nodes in the cluster file and applies the file. */
 export const nodeCommands = buildRouteMap<string, CliContext>({
-  routes: { add, remove, replace, move, ...maintenanceRoutes },
+  routes: {
+add, remove, replace, move, ...maintenanceRoutes },
   docs: describeCommand({
     brief: 'add, remove, replace, move, reboot and drain nodes',
     text: 'Changes nodes in the cluster file and in the cluster with one command. Reboots and drains leave the file as it is.',

@@ -10,7 +10,7 @@ import type { CommonFlags } from '../flags/flags.ts';
 import type { Words } from '../terminal.ts';
 import { answer } from '../terminal.ts';
 import { estimated } from '../../app/flow/estimated.ts';
-import { PREVIEW } from '../../app/flow/purpose.ts';
+import { PREVIEW } from '../../app/consents/purpose.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
 import { applyWords, deployWords, planReportOf } from './plan-report.ts';
 import type { DeployFlags } from './with-deployment.ts';

@@ -1,5 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { SourceWish } from '../../app/artifacts/artifact-source.ts';
+import type { SourceWish } from '../../app/releases/artifact-source.ts';
 import { parseSource, sourceWords } from '../../app/artifacts/source-words.ts';
 import type { OutputFormat } from '../terminal.ts';
 import { quote } from '../../shell/quote.ts';

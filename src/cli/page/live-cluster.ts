@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
-import type { OpenFleet } from '../../app/look/open-fleet.ts';
+import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import type { CliContext } from '../context.ts';
 import type { FileFlag } from '../flags/flags.ts';

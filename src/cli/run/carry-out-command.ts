@@ -15,7 +15,7 @@ import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
 
 /** A command that plans one kind of change and carries it out. */
-export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends Pick<Wording<P>, 'proposal'> {
+export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends Pick<Wording<P>, 'proposal'>, Pick<Operation<P>, 'runsDuringAdoption'> {
   /** Without its flags. */
   readonly command: string;
   /** What is true afterwards. */
@@ -35,7 +35,7 @@ export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends P
 
 /** Carries out a command on the machines of the cluster file. */
 export async function carryOutCommand<P extends RunnablePlan>(context: CliContext, flags: CarryOutFlags, wish: PlannedCommand<P>): Promise<void> {
-  const { command, plan, words = '', consent, verify = false } = wish;
+  const { command, plan, words = '', consent, verify = false, runsDuringAdoption = false } = wish;
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: invocation.purpose.kind === 'preview' }, async ({ loaded, fleet }) => {
@@ -49,6 +49,7 @@ export async function carryOutCommand<P extends RunnablePlan>(context: CliContex
     const settle = settleContextOf(context, fleet, invocation.purpose);
     const operation: Operation<P> = {
       command,
+      runsDuringAdoption,
       plan: () => plan(loaded, settle),
       verify: () => (verify ? async (onProgress) => (await context.verbs.verifyApplied()).verifyApplied({ cluster, fleet, signal: settle.signal, onProgress }) : undefined),
     };

@@ -3,7 +3,7 @@ import type { Operation } from '../../app/flow/operation.ts';
 import type { VerifiedOutcome } from '../../app/flow/run-and-verify.ts';
 import type { OperationEnd, Requester } from '../../app/flow/run-operation.ts';
 import { runOperation } from '../../app/flow/run-operation.ts';
-import type { Fleet } from '../../app/look/observe-fleet.ts';
+import type { Fleet } from '../../app/fleet/fleet.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { ReportJson } from '../../contract/report.ts';

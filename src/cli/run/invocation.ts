@@ -1,5 +1,5 @@
 import type { Consent, Consents } from '../../app/consents/consents.ts';
-import type { Purpose } from '../../app/flow/purpose.ts';
+import type { Purpose } from '../../app/consents/purpose.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import type { ReportJson } from '../../contract/report.ts';

@@ -1,4 +1,4 @@
-import { readPasswordFile } from '../../app/look/read-password-file.ts';
+import { readPasswordFile } from '../../app/files/read-password-file.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';

@@ -1,11 +1,11 @@
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
-import type { OpenFleet } from '../../app/look/open-fleet.ts';
+import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoPasswordFor } from './sudo-password.ts';
 import { say } from '../terminal.ts';
-import type { Purpose } from '../../app/flow/purpose.ts';
+import type { Purpose } from '../../app/consents/purpose.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 
 export interface LoadedFleet {

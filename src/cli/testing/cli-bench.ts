@@ -1,6 +1,7 @@
 import type { Interruption } from '../context.ts';
 import { runCli } from '../run-cli.ts';
 import type { Verbs } from '../../app/verbs.ts';
+import { verbs as realVerbs } from '../../main/verbs.ts';
 
 /** The result and the output of a command line that ran in this process. */
 export interface CliRun {
@@ -30,43 +31,11 @@ export interface BenchOptions {
 export const undisturbed: Interruption = { signal: new AbortController().signal, hardSignal: new AbortController().signal, exitCode: () => undefined };
 
 const unexpected = (verb: string) => () => Promise.reject(new Error(`the command was not to load ${verb}`));
-const noVerbs: Verbs = {
-  clusterFile: unexpected('clusterFile'),
-  editedFile: unexpected('editedFile'),
-  init: unexpected('init'),
-  import: unexpected('import'),
-  adopt: unexpected('adopt'),
-  schema: unexpected('schema'),
-  explain: unexpected('explain'),
-  openFleet: unexpected('openFleet'),
-  plan: unexpected('plan'),
+const noVerbs = {
+  ...Object.fromEntries(Object.keys(realVerbs).map((verb) => [verb, unexpected(verb)])),
   // A bench has no earlier runs.
   estimate: async () => ({ withEstimate: (planned) => planned }),
-  page: unexpected('page'),
-  diagnose: unexpected('diagnose'),
-  reviewedPlan: unexpected('reviewedPlan'),
-  check: unexpected('check'),
-  lock: unexpected('lock'),
-  apply: unexpected('apply'),
-  status: unexpected('status'),
-  certs: unexpected('certs'),
-  backup: unexpected('backup'),
-  verify: unexpected('verify'),
-  verifyApplied: unexpected('verifyApplied'),
-  audit: unexpected('audit'),
-  maintenance: unexpected('maintenance'),
-  reset: unexpected('reset'),
-  recover: unexpected('recover'),
-  defragment: unexpected('defragment'),
-  restore: unexpected('restore'),
-  rotate: unexpected('rotate'),
-  rotateCa: unexpected('rotateCa'),
-  rotateSaKey: unexpected('rotateSaKey'),
-  kubeconfig: unexpected('kubeconfig'),
-  artifacts: unexpected('artifacts'),
-  versions: unexpected('versions'),
-  lab: unexpected('lab'),
-};
+} as Verbs;
 
 /** Runs a command line with streams in memory. */
 export async function runOnBench(argv: readonly string[], options: BenchOptions = {}): Promise<CliRun> {

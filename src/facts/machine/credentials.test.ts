@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { kubespray, ourCluster } from '../../rules/testing/audit-healthy.ts';
+import { kubespray, ourCluster } from '../../operations/audit/testing/audit-healthy.ts';
 import { holdsCredential, shownValue } from './credentials.ts';
 
 const PEM = '-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIB\n-----END EC PRIVATE KEY-----\n';

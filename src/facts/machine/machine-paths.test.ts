@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../util/sha256.ts';
-import { parseDiscovered } from '../audit/parse-discovered.ts';
+import { parseDiscovered } from '../../operations/audit/facts/parse-discovered.ts';
 import { bareHost } from '../bare-host.ts';
 import { parseHost } from '../observe/parse-host.ts';
 import { mergeProbes } from '../probe-request.ts';

@@ -1,6 +1,6 @@
 import type { Watched } from '../../model/part-lists.ts';
 import { apiPathOf } from '../addon-objects.ts';
-import { addonRecordsSection } from '../addons/addon-records.ts';
+import { addonRecordsSection } from '../../addons/facts/addon-records.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { OWN_API_SERVER, OWN_MEMBER, etcdctlAt, kubectl } from '../../shell/kubectl.ts';

@@ -4,7 +4,7 @@ import { foreignObjects } from '../../model/foreign.ts';
 import type { ForeignObjects } from '../../model/foreign.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { parseAddonRecords } from '../addons/addon-records.ts';
+import { parseAddonRecords } from '../../addons/facts/addon-records.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import { isIPv4Address } from '../../model/ranges.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';

@@ -7,7 +7,7 @@ import { allocatableWith } from './allocatable.ts';
 import { amountOf } from '../../model/quantity.ts';
 import type { Maintenance, NodeMaintenance } from './judge-maintenance.ts';
 import { judgeMaintenance } from './judge-maintenance.ts';
-import { judgeRestore } from './judge-restore.ts';
+import { judgeRestore } from '../../operations/backup/facts/judge-restore.ts';
 import { parseWorkloads } from './parse-workloads.ts';
 import { HOSTNAME, avoiding, budgetJson, claiming, localVolumeJson, nodeJson, ownedBy, pinnedTo, podJson, requesting, volumeJson } from './testing/api-objects.ts';
 

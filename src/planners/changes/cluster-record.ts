@@ -10,7 +10,7 @@ import { featuresOfFlags } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { heldFlags } from './component-changes.ts';
 import type { HeldComponents } from './component-changes.ts';
-import { isFields, isListOf, readYaml } from './read-yaml.ts';
+import { isFields, isListOf, readYaml } from '../documents/read-yaml.ts';
 
 /** Fields of the cluster's ClusterConfiguration that are compared with the file. */
 export interface HeldConfiguration extends HeldComponents {

@@ -10,9 +10,9 @@ import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../files/patches.ts';
+import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
 import type { NodeChange } from './change.ts';
-import { isFields, readYaml } from './read-yaml.ts';
+import { isFields, readYaml } from '../documents/read-yaml.ts';
 import { FILE_FLAGS, controlPlaneFileKeys, isInFileFolder, keyOfFlag } from '../../model/control-plane-files.ts';
 
 interface HeldArg {

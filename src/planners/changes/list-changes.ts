@@ -22,7 +22,7 @@ import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
 import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
-import { isOwnKey } from '../addons/part-actions.ts';
+import { isOwnKey } from '../built-ins/part-actions.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: { readonly isRunning: boolean }): readonly Change[] {

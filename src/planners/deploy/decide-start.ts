@@ -4,9 +4,9 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { movedWords } from '../changes/moved-machines.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { Restoration } from '../restore/restoration.ts';
+import type { Restoration } from '../planning/restoration.ts';
 import { unfinishedRestore } from '../restore/unfinished-restore.ts';
-import { hostIdOfNode } from './planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 
 export type Start = { readonly init: NodeContext } | { readonly running: true } | { readonly unobserved: string };
 

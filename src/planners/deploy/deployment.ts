@@ -4,9 +4,9 @@ import type { Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { FormerServer } from '../removal/forget-connections.ts';
 import { formerServers } from '../removal/forget-connections.ts';
-import type { Rejoin } from '../removal/moving-control-planes.ts';
-import type { QuorumNotes } from '../removal/remove-node.ts';
-import type { Planning } from './planning.ts';
+import type { Rejoin } from '../nodes/moving-control-planes.ts';
+import type { QuorumNotes } from '../changes/check-quorum.ts';
+import type { Planning } from '../planning/planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
 
 /** Nodes that leave, grouped by the way they leave. */

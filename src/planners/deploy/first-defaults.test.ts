@@ -11,7 +11,7 @@ import { COREDNS_WORKLOAD, coreDnsObjects } from '../../parts/addons/coredns/cor
 import { FLANNEL_WORKLOAD, flannelObjects } from '../../parts/network/flannel/flannel-objects.ts';
 import { METRICS_SERVER_WORKLOAD, metricsServerObjects } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
 import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
-import { digestOf } from '../addons/objects-action.ts';
+import { digestOf } from '../built-ins/objects-action.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { planDeploy } from './plan-deploy.ts';

@@ -1,8 +1,8 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import type { AddonSteps } from '../addons/plan-addons.ts';
+import type { AddonSteps } from '../built-ins/plan-built-ins.ts';
 import type { StepsByNode, SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
 import { unrefused, ofNodes } from '../board/step-handle.ts';
-import type { EntrySteps } from '../entries/plan-entries.ts';
+import type { EntrySteps } from '../../addons/plan/plan-addon-steps.ts';
 import type { Creation } from '../nodes/init.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';

@@ -4,7 +4,7 @@ import { servingCertificates } from '../../rules/verify/serving-certificates.ts'
 import { sharedConfig } from '../../rules/verify/shared-config.ts';
 import { hostNamesIn } from '../../rules/evidence/tokens.ts';
 import { healthyClusterFacts, healthyExpected, healthyInput, withCluster, withHost } from '../../rules/testing/healthy-snapshot.ts';
-import { KUBELET_CONFIG } from '../../rules/testing/audit-machines.ts';
+import { KUBELET_CONFIG } from '../../operations/audit/testing/audit-machines.ts';
 import { isNodeName } from '../../spec/value-forms.ts';
 import { planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';

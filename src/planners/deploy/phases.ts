@@ -7,8 +7,8 @@ import { create } from './phases/create.ts';
 import { encryptSecrets } from './phases/encrypt-secrets.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
-import { installAddons } from './phases/install-addons.ts';
-import { installNetworkEntries, installEntries } from './phases/install-entries.ts';
+import { installBuiltIns } from './phases/install-built-ins.ts';
+import { installNetworkEntries, installAddons } from './phases/install-addons.ts';
 import { join } from './phases/join.ts';
 import { prepare } from './phases/prepare.ts';
 import { rejoin } from './phases/rejoin.ts';
@@ -43,7 +43,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
   return machines
     .next(create)
     .next(serveApi)
-    .next(installAddons)
+    .next(installBuiltIns)
     .next(installNetworkEntries)
     .next(changeSettings)
     .next(switchKubeProxy)
@@ -56,6 +56,6 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(remove)
     .next(encryptSecrets)
     .next(settle)
-    .next(installEntries)
+    .next(installAddons)
     .next(closeFirewalls).reached;
 }

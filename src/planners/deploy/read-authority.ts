@@ -5,7 +5,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { Reported } from '../../model/reported.ts';
 import { parseReported } from '../../model/reported.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { hostIdOfNode } from './planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 
 /** Reads the CA from a control plane. It starts with the one that answered for the cluster, and then tries the others, so that one broken file blocks nothing. */
 export function readAuthority(board: DraftBoard, contexts: readonly NodeContext[], { cluster }: Snapshot): Reported<'certificates'> | undefined {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FileFact } from '../../facts/host-facts.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { KUBELET_PATCH, componentPatch } from '../files/patches.ts';
+import { KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployAnswer } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';

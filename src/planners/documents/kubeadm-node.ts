@@ -4,7 +4,7 @@ import { TOKEN_DESCRIPTION } from '../../actions/kinds/tokens.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { PATCHES_DIR } from '../files/patches.ts';
+import { PATCHES_DIR } from './patches.ts';
 import { KUBEADM_API } from './kubeadm-shared.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 

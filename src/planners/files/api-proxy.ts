@@ -5,7 +5,7 @@ import type { Membership } from '../../model/membership.ts';
 import { API_PROXY_SOCKET, CONFIG_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import type { Reported } from '../../model/reported.ts';
 import { parseReported } from '../../model/reported.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import type { EndpointHost } from './system.ts';
 
 export const API_PROXY_UNIT = 'kubewright-api-proxy.service';

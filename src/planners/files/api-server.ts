@@ -4,7 +4,7 @@ import { ADMISSION_CONFIG, AUDIT_POLICY } from '../../shell/remote-paths.ts';
 import { auditPolicy } from '../documents/audit-policy.ts';
 import { admissionConfiguration } from '../documents/pod-security.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 /** Files that the flags of API servers name. They are the same on every control plane. */
 export function apiServerFiles({ podSecurity }: Pick<ClusterWide, 'podSecurity'>, defaults: Features): readonly NodeFile[] {

@@ -2,7 +2,7 @@ import type { SnapshotSchedule } from '../../model/cluster.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { LAST_SNAPSHOT, SNAPSHOT_DIR, SNAPSHOT_ETCD } from '../../shell/remote-paths.ts';
 import { SNAPSHOT_ORDER_SHELL, SNAPSHOT_SHELL, MEMBER_STATE_SHELL } from '../../shell/snapshot-shell.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { quietService } from './quiet-service.ts';
 
 export const ETCD_SNAPSHOTS_UNIT = 'kubewright-etcd-snapshots.service';

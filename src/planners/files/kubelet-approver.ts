@@ -2,7 +2,7 @@ import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import { KUBELET_ADDRESSES } from '../../facts/kubelet-addresses.ts';
 import { OWN_API_SERVER, OWN_URL, kubectl } from '../../shell/kubectl.ts';
 import { APPROVE_KUBELETS, RECORD_INPUTS } from '../../shell/remote-paths.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 export const KUBELET_APPROVER_UNIT = 'kubewright-kubelet-approver.service';
 const UNIT_PATH = `/etc/systemd/system/${KUBELET_APPROVER_UNIT}`;

@@ -4,7 +4,7 @@ import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
 import type { Features } from '../../model/features.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { systemOf } from '../../model/cluster.ts';
 import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 

@@ -1,5 +1,5 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 
 /** Addresses that never leave the machine. */

@@ -3,7 +3,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { REGISTRIES_DIR } from './registries.ts';
 import type { Features } from '../../model/features.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';

@@ -1,7 +1,7 @@
 import { END_TRAFFIC, RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 export const SHUTDOWN_UNIT = 'kubewright-shutdown.service';
 const UNIT_PATH = `/etc/systemd/system/${SHUTDOWN_UNIT}`;

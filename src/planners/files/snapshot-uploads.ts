@@ -8,7 +8,7 @@ import { AGE, ENCRYPTION_CONFIG, FAILED_UPLOAD, LAST_UPLOAD, SNAPSHOT_DIR, UPLOA
 import { S3_LIMIT_BYTES, S3_SHELL } from '../../shell/s3-shell.ts';
 import { SNAPSHOT_ORDER_SHELL } from '../../shell/snapshot-shell.ts';
 import { proxyVariables } from './outbound-proxy.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { quietService } from './quiet-service.ts';
 
 export const SNAPSHOT_UPLOADS_UNIT = 'kubewright-snapshot-uploads.service';
@@ -40,7 +40,7 @@ const USER_FOLDERS = [
 ];
 
 /**
- * A service of its own, so that no upload delays a snapshot. The backup has the format of `kubewright backup` (`app/backup/back-up-cluster.ts`). It lacks what only the workstation
+ * A service of its own, so that no upload delays a snapshot. The backup has the format of `kubewright backup` (`operations/backup/run/back-up-cluster.ts`). It lacks what only the workstation
  * has, such as the cluster file. Each object has the name of its node, so nodes need no agreement about who uploads. Nothing deletes objects: the login needs no right for that, and a wrong clock does no harm.
  */
 const SCRIPT = `#!/bin/sh

@@ -2,7 +2,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import type { Reported } from '../../model/reported.ts';
 import type { ClusterScoped } from '../../model/scope.ts';
 import { INPUTS_DIR, RECORD_INPUTS } from '../../shell/remote-paths.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 import { ADOPTED_REMARK } from '../../facts/adoption/adoption-record.ts';
 
 /** Modules that containers and their network need. A machine that is a container uses those of its host. */

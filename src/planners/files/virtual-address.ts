@@ -4,7 +4,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { NodeFile } from './patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 /** SELinux lets keepalived run scripts without limits only from this folder. */
 const CHECK = '/usr/libexec/keepalived/kubewright-ready';

@@ -1,7 +1,7 @@
 import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 
 export const CNI_DIR = '/opt/cni/bin';
 export const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];

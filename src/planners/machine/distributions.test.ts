@@ -5,7 +5,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { writtenPlatform } from '../../facts/testing/written-machines.ts';
 import type { WrittenName } from '../../facts/testing/written-machines.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { KUBELET_PATCH } from '../files/patches.ts';
+import { KUBELET_PATCH } from '../documents/patches.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';

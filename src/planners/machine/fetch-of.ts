@@ -1,6 +1,6 @@
 import type { FetchRef } from '../../actions/fetch-shell.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { ArtifactRef } from './artifact-refs.ts';
+import type { ArtifactRef } from '../planning/artifact-refs.ts';
 import { proxyVariables } from '../files/outbound-proxy.ts';
 
 /** How the node downloads a program itself, with all others from the same file. Undefined if the program is not published in the wanted form. */

@@ -2,9 +2,9 @@ import type { Action } from '../../actions/action.ts';
 import { fileAction } from '../../actions/kinds/file.ts';
 import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { NodeFile } from '../files/patches.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import type { NodeFile } from '../documents/patches.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 
 /** Writes a file of root on a node. */
 export function fileOfNode(planning: Planning, context: NodeContext, { path, mode, text, isPrivate }: NodeFile): Action {

@@ -8,8 +8,8 @@ import { firewalls, rulesFor, sortedRules } from '../../model/firewall-rules.ts'
 import { parseReported } from '../../model/reported.ts';
 import { listsOf } from '../../parts/lists-of.ts';
 import type { HostId, Planned } from '../../plan/plan.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { POLICY_PATHS, policyFiles } from './machine-files.ts';
 import { isIPv4Address } from '../../model/ranges.ts';

@@ -3,7 +3,7 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal } from '../board/step-types.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
 
 const FORWARDING = 'net.ipv6.conf.all.forwarding';

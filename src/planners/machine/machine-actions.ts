@@ -9,8 +9,8 @@ import { listsOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { SELINUX_CONFIG } from '../../shell/machine-shell.ts';
 import { fileOfNode } from './file-of-node.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { SWAP_OFF_UNIT, permissiveConfig, selinuxModuleFile, swapOffFile } from './machine-files.ts';
 

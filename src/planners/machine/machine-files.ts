@@ -2,7 +2,7 @@ import type { FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
 import { familyOfRule, partsOfRule } from '../../model/firewall-rules.ts';
 import { POLICIES } from '../../shell/firewall-shell.ts';
 import { PROGRAMS_DIR, SELINUX_MODULE } from '../../shell/machine-shell.ts';
-import type { NodeFile } from '../files/patches.ts';
+import type { NodeFile } from '../documents/patches.ts';
 
 export const SWAP_OFF_UNIT = 'kubewright-swap-off.service';
 

@@ -1,7 +1,7 @@
 import type { FileAction } from '../../actions/kinds/file.ts';
 import { platformKey } from '../../facts/keys.ts';
 import type { HostId, Slot } from '../../plan/plan.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 
 const FILE_OF_ROOT = { mode: '600', owner: 'root:root' } as const;
 

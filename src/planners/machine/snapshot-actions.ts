@@ -2,13 +2,13 @@ import type { Action } from '../../actions/action.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { AGE, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
-import { artifactRef, blobOf } from './artifact-refs.ts';
+import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
 import { fetchOf } from './fetch-of.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { ETCD_SNAPSHOTS_INPUTS, ETCD_SNAPSHOTS_UNIT, etcdSnapshotFiles } from '../files/etcd-snapshots.ts';
 import { SNAPSHOT_UPLOADS_INPUTS, SNAPSHOT_UPLOADS_UNIT, snapshotUploadFiles, uploadLogin } from '../files/snapshot-uploads.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { artifactsOf, hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { artifactsOf, hostIdOfNode } from '../planning/planning.ts';
 import { secretFile } from './secret-file.ts';
 import { goal } from '../board/step-types.ts';
 

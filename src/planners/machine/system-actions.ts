@@ -8,8 +8,8 @@ import { systemOf } from '../../model/cluster.ts';
 import { systemOn } from '../../model/node-system.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../board/step-types.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode, joinStateOf } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, joinStateOf } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
 
 /** `os.packages`. They may bring kernel modules, so they come first. */

@@ -15,8 +15,8 @@ import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
 import { restoreActions } from '../restore/plan-restored.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf } from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 

@@ -12,10 +12,10 @@ import { PIN_MARK, TOKEN_MARK, joinConfiguration, nodeRemarks } from '../documen
 import { nodeText } from '../documents/shared-text.ts';
 import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
-import { peerCertificateToJoin, mayConnectFromOtherAddress } from '../removal/moving-control-planes.ts';
+import { peerCertificateToJoin, mayConnectFromOtherAddress } from './moving-control-planes.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { PIN_SLOT, TOKEN_SLOT, joinStateOf, hostIdOfNode, peerURLOf, traitsOf, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { PIN_SLOT, TOKEN_SLOT, joinStateOf, hostIdOfNode, peerURLOf, traitsOf, isControlPlane } from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS } from '../board/step-types.ts';
 import type { Gate, Draft } from '../board/step-types.ts';

@@ -2,8 +2,8 @@ import type { Action } from '../../actions/action.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 

@@ -7,7 +7,7 @@ import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 
 const shown = (value: unknown): string => (value === undefined ? 'none' : sha256(JSON.stringify(value)).slice(0, 12));
 

@@ -2,7 +2,7 @@ import type { Leftovers } from '../../actions/kinds/node-settings.ts';
 import { droppedSettingsKey } from '../../actions/kinds/node-settings.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Pool, Draft } from '../board/step-types.ts';
 

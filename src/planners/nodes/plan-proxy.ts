@@ -6,8 +6,8 @@ import { isRefused, after, byNode, isPlanned } from '../board/step-handle.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 import { API_PROXY_CA, API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { CA_SLOT, hostIdOfNode, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { CA_SLOT, hostIdOfNode, isControlPlane } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 
 /** Drafts the node's own API proxy, and the CA with which it checks the control planes. A new machine already has the other files from its preparation. */

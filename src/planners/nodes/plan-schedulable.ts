@@ -3,7 +3,7 @@ import { wasOpened } from '../../facts/schedulable.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 
 const openedKey = clusterKey(
   'control planes that kubewright has opened for applications',

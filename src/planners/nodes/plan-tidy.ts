@@ -3,8 +3,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { modeActions } from '../files/modes.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 
 /**

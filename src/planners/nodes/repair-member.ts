@@ -8,10 +8,10 @@ import { after } from '../board/step-handle.ts';
 import { nodeRemarks, phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
-import { hasOtherVersion } from '../upgrade/other-versions.ts';
+import { hasOtherVersion } from '../planning/other-versions.ts';
 
 /** Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or its mark as a control plane. */
 export function planMemberRepair(planning: Planning, context: NodeContext, { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep }): readonly StepHandle[] {

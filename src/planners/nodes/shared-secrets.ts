@@ -3,7 +3,7 @@ import type { Features } from '../../model/features.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { slotId } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
-import { pkiSlot } from '../deploy/planning.ts';
+import { pkiSlot } from '../planning/planning.ts';
 
 const ENCRYPTION_SLOT: Slot<'text'> = { slot: slotId('encryption'), type: 'text', secret: true, shown: 'encryption keys of the cluster' };
 

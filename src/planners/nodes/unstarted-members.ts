@@ -4,8 +4,8 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import { isPlanned } from '../board/step-handle.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, hostIdOfNode, peerURLOf } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, peerURLOf } from '../planning/planning.ts';
 import { CONTROL_PLANES, QUORUM_DEADLINE_MS, goal } from '../board/step-types.ts';
 
 /** An etcd member that a join has added, and whose machine is gone. etcd takes no other member until it is removed. */

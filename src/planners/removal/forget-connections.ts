@@ -4,8 +4,8 @@ import { addressOf } from '../changes/departures.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { RemovalSteps } from './remove-node.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode, isControlPlane } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, isControlPlane } from '../planning/planning.ts';
 import { means } from '../board/step-types.ts';
 
 interface Nodes {

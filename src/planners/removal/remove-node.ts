@@ -12,7 +12,6 @@ import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
 import type { SomeStep, DraftNeed, StepHandle, StepsByNode } from '../board/step-handle.ts';
 import { after, isPlanned } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import type { Unsupported } from '../changes/change.ts';
 import { needsDrain, isDown } from '../changes/departures.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
@@ -21,9 +20,10 @@ import { resetProbes } from '../reset/plan-reset.ts';
 import { QUORUM_DEADLINE_MS, controlPlanesBut, goal } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
 import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { RolloutRules } from '../maintenance/drain-drafts.ts';
-import { conditionsDraft, drainDraft } from '../maintenance/drain-drafts.ts';
+import type { RolloutRules } from '../drains/drain-drafts.ts';
+import { conditionsDraft, drainDraft } from '../drains/drain-drafts.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import type { QuorumNotes } from '../changes/check-quorum.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
@@ -34,14 +34,6 @@ export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 
 /** The address of a node's member, as etcd knows it. The node's own report could name the member of another node. */
 const peerOf = (node: string): FactKey<View, string> =>
   clusterKey(`peer URL of ${node}`, ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.find(({ name }) => name === node)?.peerURLs[0] ?? '') : ''), String);
-
-/** Effects on the quorum of etcd if nodes leave. */
-export interface QuorumNotes {
-  /** Nodes that may not leave. Nothing runs while there are any. */
-  readonly refused: Unsupported[];
-  /** Warnings that one more failure would stop writes. */
-  readonly risks: string[];
-}
 
 const membersKey = clusterKey(
   'etcd members and who is healthy',

@@ -5,11 +5,11 @@ import type { SomeStep } from '../board/step-handle.ts';
 import { after, unrefused } from '../board/step-handle.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { QuorumNotes } from './remove-node.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import type { QuorumNotes } from '../changes/check-quorum.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 import { means } from '../board/step-types.ts';
-import { etcdWords, lastHealthy } from '../upgrade/save-etcd.ts';
+import { etcdWords, lastHealthy } from '../nodes/save-etcd.ts';
 
 interface Saving {
   readonly removals: readonly Removal[];

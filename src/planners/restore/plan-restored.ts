@@ -6,11 +6,11 @@ import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { after } from '../board/step-handle.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode, peerURLOf } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, peerURLOf } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
-import type { Restoration } from './restoration.ts';
-import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from './restoration.ts';
+import type { Restoration } from '../planning/restoration.ts';
+import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../planning/restoration.ts';
 
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
 export function restoreActions({ release }: Planning, { node }: NodeContext, restoration: Restoration): readonly Planned<Action>[] {

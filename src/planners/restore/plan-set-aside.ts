@@ -8,10 +8,10 @@ import { KEPT_DIR, RESTORE_MARK, SNAPSHOT_DIR } from '../../shell/remote-paths.t
 import { sha256 } from '../../util/sha256.ts';
 import { after } from '../board/step-handle.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
-import type { ReplacedCluster, Restoration } from './restoration.ts';
+import type { ReplacedCluster, Restoration } from '../planning/restoration.ts';
 
 interface Beginning {
   readonly board: DraftBoard;

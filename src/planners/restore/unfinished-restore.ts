@@ -3,7 +3,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { RESTORE_MARK } from '../../shell/remote-paths.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
 
 export const restoreProbe: ProbeRequest = { probe: 'file', path: RESTORE_MARK, text: true };
 

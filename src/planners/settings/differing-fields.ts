@@ -1,6 +1,6 @@
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import { isFields } from '../changes/read-yaml.ts';
-import type { Fields } from '../changes/read-yaml.ts';
+import { isFields } from '../documents/read-yaml.ts';
+import type { Fields } from '../documents/read-yaml.ts';
 
 /** Whether a zero (`0s`; `0`, `"0"` or `false`) at a path means the same as no value. Go writes zeros that nobody set, and omits some that somebody did set. */
 export type CountsAsNothing = (path: string, zeroOf: 'duration' | 'number or switch') => boolean;

@@ -1,7 +1,7 @@
 import type { KubeletState } from '../../actions/kinds/kubelet-settings.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import { isFields } from '../changes/read-yaml.ts';
-import type { Fields } from '../changes/read-yaml.ts';
+import { isFields } from '../documents/read-yaml.ts';
+import type { Fields } from '../documents/read-yaml.ts';
 
 /** Fields of KubeletConfiguration that running pods cannot follow, with the value that an absent one means. */
 const DEFAULTS: Fields = {

@@ -4,7 +4,7 @@ import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { DeployStep } from '../board/step-types.ts';
-import type { QuorumNotes } from '../removal/remove-node.ts';
+import type { QuorumNotes } from '../changes/check-quorum.ts';
 
 const OF_MANIFESTS: ReadonlySet<Action['kind']> = new Set(['component-settings', 'kubeadm-upgraded']);
 

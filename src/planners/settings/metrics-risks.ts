@@ -1,7 +1,7 @@
 import { METRICS_FLAGS } from '../../model/wildcards.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 
 /** Names the ports without a login, in the plan that opens them. */
 export function metricsRisks({ board, wide }: Planning): readonly string[] {

@@ -9,10 +9,10 @@ import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts'
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Turns } from '../board/turns.ts';
-import { expectedMembers, judgeRestart } from '../board/check-quorum.ts';
+import { expectedMembers, judgeRestart } from '../changes/check-quorum.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode, joinedControlPlanes } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, joinedControlPlanes } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';

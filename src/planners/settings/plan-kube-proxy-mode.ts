@@ -5,14 +5,14 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { KUBE_PROXY_WORKLOAD } from '../../rules/audit/evidence/shared-documents.ts';
+import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { hostIdOfNode } from '../deploy/planning.ts';
-import { rollOut } from '../maintenance/roll-out.ts';
-import { rolledOut } from '../repair/restart-workload.ts';
+import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode } from '../planning/planning.ts';
+import { rollOut } from '../drains/roll-out.ts';
+import { rolledOut } from './restart-workload.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */

@@ -10,8 +10,8 @@ import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, hostIdOfNode } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 

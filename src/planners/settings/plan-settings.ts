@@ -1,16 +1,16 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import { KUBEADM, KUBELET } from '../../rules/audit/evidence/shared-documents.ts';
+import { KUBEADM, KUBELET } from '../../facts/shared-names.ts';
 import type { DraftNeed, SomeStep, StepHandle, StepsByNode } from '../board/step-handle.ts';
 import { isPlanned, byNode, after, ofNodes, unrefused } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { planCertificate } from '../nodes/kubelet-certificates.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { isControlPlane, servingNodes, joinedControlPlanes } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { isControlPlane, servingNodes, joinedControlPlanes } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Draft } from '../board/step-types.ts';
-import { hasOtherVersion } from '../upgrade/other-versions.ts';
+import { hasOtherVersion } from '../planning/other-versions.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { planCertificateRenewal } from './plan-certificate-renewal.ts';
 import { planComponents } from './plan-components.ts';
@@ -18,7 +18,7 @@ import { planKubeProxySettings } from './plan-kube-proxy.ts';
 import { planKubelets } from './plan-kubelets.ts';
 import { documentChange } from './plan-shared-document.ts';
 import type { WantedDocument } from './plan-shared-document.ts';
-import { planOldFiles } from './control-plane-files.ts';
+import { planOldFiles } from '../machine/control-plane-files.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 
 /** Earlier steps that new settings rely on. */

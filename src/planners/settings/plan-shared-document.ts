@@ -2,11 +2,11 @@ import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
 import { sharedEntryOf } from '../../actions/kinds/shared-entry.ts';
 import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
 import type { SharedDocument } from '../../model/scope.ts';
-import type { SharedName } from '../../rules/audit/evidence/shared-documents.ts';
-import { isFields, readYaml } from '../changes/read-yaml.ts';
-import type { Fields } from '../changes/read-yaml.ts';
+import type { SharedName } from '../../facts/shared-names.ts';
+import { isFields, readYaml } from '../documents/read-yaml.ts';
+import type { Fields } from '../documents/read-yaml.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 import { differingFields } from './differing-fields.ts';
 import type { CountsAsNothing } from './differing-fields.ts';
 

@@ -1,9 +1,9 @@
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { isFields, isListOf, readYaml } from '../changes/read-yaml.ts';
+import { isFields, isListOf, readYaml } from '../documents/read-yaml.ts';
 import { EXTRA_VOLUMES } from '../documents/default-flags.ts';
 import type { ExtraVolume } from '../documents/default-flags.ts';
-import { LOOPBACK_PROBES, boundAddress, probeHost } from '../files/patches.ts';
-import { withValue } from '../repair/yaml-edit.ts';
+import { LOOPBACK_PROBES, boundAddress, probeHost } from '../documents/patches.ts';
+import { withValue } from '../documents/yaml-edit.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import { inFoundOrder, isSameCommand } from './static-pod-command.ts';
 import { isWildcard } from '../../model/wildcards.ts';

@@ -6,7 +6,7 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { ArtifactRef, ArtifactRefs } from '../machine/artifact-refs.ts';
+import type { ArtifactRef, ArtifactRefs } from '../planning/artifact-refs.ts';
 import type { DeployInput } from '../deploy/plan-deploy.ts';
 import { deployProbes } from '../deploy/plan-deploy.ts';
 

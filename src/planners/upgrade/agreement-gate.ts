@@ -1,6 +1,6 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 import type { Gate } from '../board/step-types.ts';
 
 /** A member that has just started may need a moment to answer. */

@@ -12,7 +12,7 @@ import { toHostId } from '../../plan/plan.ts';
 import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
 import { heldFlags } from '../changes/component-changes.ts';
 import { DraftBoard } from '../board/draft-board.ts';
-import { componentPatch } from '../files/patches.ts';
+import { componentPatch } from '../documents/patches.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';

@@ -1,6 +1,6 @@
 import { podImageKey } from '../../facts/node-versions.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 
 /**
  * Control planes that leave with the old version. kubeadm upgrades CoreDNS and kube-proxy only when the cluster has no such control plane. So they leave before that, but after the

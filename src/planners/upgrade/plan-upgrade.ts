@@ -5,17 +5,17 @@ import { after, unrefused, ofNodes, present, isPlanned } from '../board/step-han
 import { Turns } from '../board/turns.ts';
 import { identityProof } from '../nodes/join.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../deploy/planning.ts';
-import { joinStateOf, isControlPlane, servingNodes } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
+import { joinStateOf, isControlPlane, servingNodes } from '../planning/planning.ts';
 import { CONTROL_PLANES, controlPlanesBut } from '../board/step-types.ts';
 import { agreementGate } from './agreement-gate.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
-import { hasOtherVersion, runsOtherKubelet } from './other-versions.ts';
-import { offerSnapshot } from './save-etcd.ts';
+import { hasOtherVersion, runsOtherKubelet } from '../planning/other-versions.ts';
+import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { upgradeAddons } from './upgrade-addons.ts';
 import { hasNewPods, proveAgain, upgradeControlPlane, refuseUpgrade } from './upgrade-control-plane.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
-import { rollOut } from '../maintenance/roll-out.ts';
+import { rollOut } from '../drains/roll-out.ts';
 
 /** What the user has chosen for an upgrade. */
 export interface UpgradeChoices {

@@ -3,13 +3,13 @@ import { imageVersion } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
-import { applyPart, partContext } from '../addons/part-actions.ts';
-import { coreDnsConfig } from '../addons/plan-kubeadm-addons.ts';
-import { PATCHES_DIR } from '../files/patches.ts';
+import { applyPart, partContext } from '../built-ins/part-actions.ts';
+import { coreDnsConfig } from '../built-ins/plan-kubeadm-addons.ts';
+import { PATCHES_DIR } from '../documents/patches.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
 import { sharedText } from '../documents/shared-text.ts';
-import type { Planning } from '../deploy/planning.ts';
+import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Gate } from '../board/step-types.ts';
 

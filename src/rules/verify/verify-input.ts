@@ -1,5 +1,5 @@
-import type { AddonHealth } from '../../facts/addons/addon-health.ts';
-import type { PresetProofs } from '../../facts/addons/preset-proofs.ts';
+import type { AddonHealth } from '../../addons/facts/addon-health.ts';
+import type { PresetProofs } from '../../addons/facts/preset-proofs.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
 import type { ReachFacts } from '../../facts/pod-view/reach-facts.ts';
 import type { Observed } from '../../facts/observed.ts';

@@ -1,13 +1,13 @@
 import { stringify } from 'yaml';
-import { checkAdoption } from '../../app/adopt/check-adoption.ts';
-import type { AdoptionCheck } from '../../app/adopt/check-adoption.ts';
-import { planAdoptionFinish, planAdoptionUndo } from '../../app/adopt/end-adoption.ts';
-import { planClusterAdoption } from '../../app/adopt/plan-cluster-adoption.ts';
-import type { PlannedAdoption } from '../../app/adopt/plan-cluster-adoption.ts';
-import { sourceAtHand } from '../../app/artifacts/artifact-source.ts';
+import { checkAdoption } from '../../adoptable/run/check-adoption.ts';
+import type { AdoptionCheck } from '../../adoptable/run/check-adoption.ts';
+import { planAdoptionFinish, planAdoptionUndo } from '../../operations/adopt/run/end-adoption.ts';
+import { planClusterAdoption } from '../../operations/adopt/run/plan-cluster-adoption.ts';
+import type { PlannedAdoption } from '../../operations/adopt/run/plan-cluster-adoption.ts';
+import { sourceAtHand } from '../../app/releases/artifact-source.ts';
 import { readClusterFile } from '../../app/files/cluster-file.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
-import { TRIAL } from '../../app/flow/purpose.ts';
+import { TRIAL } from '../../app/consents/purpose.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
@@ -44,7 +44,7 @@ const planAdopt = (loaded: LoadedCluster, context: SettleContext): Promise<Plann
 const commandOf =
   (command: string, plan: (loaded: LoadedCluster, context: SettleContext) => Promise<RunnablePlan>): Command =>
   (world, loaded, hooks) =>
-    carryOut(world, (operator) => world.clock.drive(plan(loaded, contextOf(operator))), hooks, { command });
+    carryOut(world, (operator) => world.clock.drive(plan(loaded, contextOf(operator))), hooks, { command, runsDuringAdoption: true });
 export const [adoptOn, undoOn, finishOn] = [commandOf('adopt', planAdopt), commandOf('adopt --undo', planAdoptionUndo), commandOf('adopt --finish', planAdoptionFinish)];
 export const preview = (world: SimWorld, loaded = draft): Promise<PlannedAdoption> => world.clock.drive(planAdopt(loaded, contextOf(new SimOperator(world))));
 

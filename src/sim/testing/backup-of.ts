@@ -1,14 +1,14 @@
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
-import { judgeMachines } from '../../app/restore/judge-machines.ts';
-import type { Restoring } from '../../app/restore/restoring.ts';
+import { judgeMachines } from '../../operations/backup/run/restore/judge-machines.ts';
+import type { Restoring } from '../../app/deploy/restoring.ts';
 import { CLUSTER_CA, PKI_DIR, SHARED_PKI_FILES } from '../../facts/kubernetes-paths.ts';
 import { featuresOfVersion } from '../../model/features.ts';
 import { unknown } from '../../plan/fact.ts';
-import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../planners/restore/restoration.ts';
+import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../planners/planning/restoration.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { SimWorld } from '../sim-world.ts';
-import type { Restoration } from '../../planners/restore/restoration.ts';
+import type { Restoration } from '../../planners/planning/restoration.ts';
 
 const ID = 'ab'.repeat(32);
 const FROM = 'cp-2';

@@ -1,5 +1,5 @@
 import { ADMIN_CONF, ETCD_DATA, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { UNIT_ETCD_CA } from '../../planners/adopt/found-cluster.ts';
+import { UNIT_ETCD_CA } from '../../adoptable/plan/found-cluster.ts';
 import { ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { ETCD_UNIT_COMMAND } from '../encode-survey.ts';
 import type { SimMember } from '../sim-cluster.ts';

@@ -1,13 +1,13 @@
 import { stringify } from 'yaml';
-import { ETCD_CERTIFICATE_FILES } from '../../actions/kinds/etcd-certificates.ts';
+import { ETCD_CERTIFICATE_FILES } from '../../adoptable/facts/etcd-certificate-files.ts';
 import { ADMIN_CONF, KUBELET_CONF, KUBELET_CONFIG, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../../facts/kubernetes-paths.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { ENCRYPTION_FLAG, PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import { foreignObjects } from '../../model/foreign.ts';
-import { LOCAL_BALANCERS, UNIT_ETCD_CA } from '../../planners/adopt/found-cluster.ts';
+import { LOCAL_BALANCERS, UNIT_ETCD_CA } from '../../adoptable/plan/found-cluster.ts';
 import { ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { unitMemberName } from '../adoption-effects.ts';
+import { unitMemberName } from '../../operations/adopt/testing/adoption-effects.ts';
 import { ETCD_UNIT_COMMAND } from '../encode-survey.ts';
 import { parseYamlOnce } from '../kubeadm-documents.ts';
 import type { ClusterDocument } from '../kubeadm-documents.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { clusterCases } from '../../../src/rules/testing/audit-cluster-cases.ts';
-import { identityCases } from '../../../src/rules/testing/audit-identity-cases.ts';
-import { componentCases } from '../../../src/rules/testing/audit-component-cases.ts';
-import { machineCases } from '../../../src/rules/testing/audit-machine-cases.ts';
-import { sharedCases } from '../../../src/rules/testing/audit-shared-cases.ts';
+import { clusterCases } from '../../../src/operations/audit/testing/audit-cluster-cases.ts';
+import { identityCases } from '../../../src/operations/audit/testing/audit-identity-cases.ts';
+import { componentCases } from '../../../src/operations/audit/testing/audit-component-cases.ts';
+import { machineCases } from '../../../src/operations/audit/testing/audit-machine-cases.ts';
+import { sharedCases } from '../../../src/operations/audit/testing/audit-shared-cases.ts';
 import { corruptions } from './corruptions.ts';
 
 /** Minimum number of corruptions, on recorded snapshots and on real machines. */

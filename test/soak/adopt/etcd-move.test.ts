@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../../src/actions/action.ts';
-import { ETCD_WORK_DIR } from '../../../src/actions/kinds/etcd-certificates.ts';
+import { ETCD_WORK_DIR } from '../../../src/operations/adopt/actions/etcd-certificates.ts';
 import { ensureArtifacts } from '../../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import type { EtcdMemberFact } from '../../../src/facts/cluster-facts.ts';

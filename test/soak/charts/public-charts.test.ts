@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import { PRESET_GATEWAY } from '../../../src/catalogue/presets.ts';
-import { parsePresetProofs, presetProofScript } from '../../../src/facts/addons/preset-proofs.ts';
+import { parsePresetProofs, presetProofScript } from '../../../src/addons/facts/preset-proofs.ts';
 import { AddonBench } from '../../artifacts/addon-bench.ts';
 import { canRun, FLANNEL_CHART, upstreamChart, upstreamManifests } from '../../lab-support/upstream-charts.ts';
 

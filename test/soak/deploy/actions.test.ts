@@ -6,7 +6,7 @@ import { compileActions } from '../../../src/actions/compile.ts';
 import { actionKinds } from '../../../src/actions/kinds.ts';
 import { applyCluster } from '../../../src/app/run/apply-cluster.ts';
 import { readClusterFile } from '../../../src/app/files/cluster-file.ts';
-import { openFleet } from '../../../src/app/look/open-fleet.ts';
+import { openFleet } from '../../../src/app/fleet/open-fleet.ts';
 import { planCluster } from '../../../src/app/deploy/plan-cluster.ts';
 import { toHostId } from '../../../src/plan/plan.ts';
 import { goal } from '../../../src/planners/board/step-types.ts';
@@ -19,7 +19,7 @@ import { ask } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
 import type { Machine } from '../../lab-support/test-lab.ts';
-import { PREVIEW } from '../../../src/app/flow/purpose.ts';
+import { PREVIEW } from '../../../src/app/consents/purpose.ts';
 
 const MEMBER_STATE = 'cp-1';
 const never = new AbortController().signal;

@@ -1,4 +1,4 @@
-import { areControlPlanesMoving, planBothAddresses } from '../../removal/moving-control-planes.ts';
+import { areControlPlanesMoving, planBothAddresses } from '../../nodes/moving-control-planes.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

@@ -4,7 +4,7 @@ import { planForgottenJoin, hasVotingRemains } from '../../nodes/join.ts';
 import { planDeparted } from '../../removal/plan-departed.ts';
 import { planDownMembers } from '../../removal/remove-node.ts';
 import { offerSavedEtcd } from '../../removal/save-before-removal.ts';
-import { isControlPlane } from '../planning.ts';
+import { isControlPlane } from '../../planning/planning.ts';
 import { planUnstartedMembers } from '../../nodes/unstarted-members.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';

@@ -1,7 +1,7 @@
 import type { JoinState } from '../../../facts/join-state.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import { planInit } from '../../nodes/init.ts';
-import { joinStateOf } from '../planning.ts';
+import { joinStateOf } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

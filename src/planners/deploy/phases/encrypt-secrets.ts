@@ -1,8 +1,8 @@
 import { isPlanned, ofNodes } from '../../board/step-handle.ts';
-import { planEncryption } from '../../rotate/adopt-encryption.ts';
+import { planEncryption } from '../../encryption/adopt-encryption.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
-import { isControlPlane } from '../planning.ts';
+import { isControlPlane } from '../../planning/planning.ts';
 
 type Before = Reached<'prepared' | 'repairs' | 'settings' | 'upgraded' | 'joins' | 'proofs' | 'removed'>;
 

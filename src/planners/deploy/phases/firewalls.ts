@@ -2,8 +2,8 @@ import type { NodeContext, Role } from '../../../model/cluster.ts';
 import type { FirewallRule } from '../../../model/firewall-rules.ts';
 import { after, isPlanned } from '../../board/step-handle.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
-import type { Planning } from '../planning.ts';
-import { joinStateOf, hostIdOfNode } from '../planning.ts';
+import type { Planning } from '../../planning/planning.ts';
+import { joinStateOf, hostIdOfNode } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

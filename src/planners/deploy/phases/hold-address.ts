@@ -10,8 +10,8 @@ import { VIRTUAL_ADDRESS_INPUTS, isStartedFor, virtualAddressFiles } from '../..
 import { fileOfNode } from '../../machine/file-of-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
-import type { Planning } from '../planning.ts';
-import { hostIdOfNode, isControlPlane } from '../planning.ts';
+import type { Planning } from '../../planning/planning.ts';
+import { hostIdOfNode, isControlPlane } from '../../planning/planning.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 

@@ -1,16 +1,26 @@
-import { planAddons } from '../../addons/plan-addons.ts';
-import { planKubeProxy } from '../../addons/plan-kubeadm-addons.ts';
-import { finished, ofNodes } from '../../board/step-handle.ts';
-import { planAddresses } from '../../nodes/kubelet-certificates.ts';
+import { after, unrefused } from '../../board/step-handle.ts';
+import { planEntries, NO_ENTRY_STEPS } from '../../../addons/plan/plan-addon-steps.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
+import { arrivalsOf } from '../milestones.ts';
 
-/** Installs everything that needs only an API server. */
+/** Installs a network plugin that is a chart or manifests. It comes after the record of the settings, which tells a later run which plugin the cluster has. */
+export function installNetworkEntries(
+  { planning, staying }: Deployment,
+  { api, prepared, kubeProxy, addons }: Reached<'api' | 'prepared' | 'kubeProxy' | 'addons'>,
+): Reached<'entries' | 'addons'> {
+  const needs = [...api, ...after(kubeProxy, ...addons.all)];
+  const entries = planEntries(planning, NO_ENTRY_STEPS, { isEarly: true, needs, nodes: staying, prepared: (node) => prepared.get(node)?.machine });
+  const steps = [...entries.byName.values()];
+  return { entries, addons: { ...addons, network: steps.at(-1) ?? addons.network, all: [...addons.all, ...steps] } };
+}
+
+/** Installs charts and manifests when the cluster works, and removes those that have left the file. An unreachable worker does not hold them up. */
 export function installAddons(
-  { planning, contexts, hosts }: Deployment,
-  { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
-): Reached<'kubeProxy' | 'addons' | 'addresses'> {
-  const kubeProxy = planKubeProxy(planning, hosts, api);
-  const addons = planAddons(planning, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
-  return { kubeProxy, addons, addresses: planAddresses(planning, contexts, api) };
+  { planning, concerned }: Deployment,
+  reached: Reached<'api' | 'prepared' | 'joins' | 'proofs' | 'upgraded' | 'undrained' | 'addons' | 'entries' | 'ready'>,
+): Reached<'entries'> {
+  const { api, prepared, upgraded, undrained, addons, ready } = reached;
+  const needs = [...api, ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...undrained, ...addons.all)];
+  return { entries: planEntries(planning, reached.entries, { isEarly: false, needs, nodes: concerned, prepared: (node) => prepared.get(node)?.machine }) };
 }

@@ -1,7 +1,7 @@
 import { isDown } from '../../changes/departures.ts';
 import { planPrepares } from '../../machine/prepare.ts';
 import { offerSavedEtcd } from '../../removal/save-before-removal.ts';
-import { isControlPlane } from '../planning.ts';
+import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 

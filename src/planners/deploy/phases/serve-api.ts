@@ -5,7 +5,7 @@ import { planMemberProxies, planProxy } from '../../nodes/plan-proxy.ts';
 import { planAuthority } from '../../nodes/init.ts';
 import { identityProof } from '../../nodes/join.ts';
 import { planMemberRepair } from '../../nodes/repair-member.ts';
-import { isControlPlane } from '../planning.ts';
+import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { withSteps } from '../milestones.ts';

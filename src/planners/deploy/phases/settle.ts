@@ -1,12 +1,12 @@
 import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
-import { awaitedWorkloads } from '../../addons/part-actions.ts';
-import { planEarlyReady } from '../../entries/plan-entries.ts';
+import { awaitedWorkloads } from '../../built-ins/part-actions.ts';
+import { planEarlyReady } from '../../../addons/plan/plan-addon-steps.ts';
 import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
 import { isRefused, finished, ofNodes, after, unrefused } from '../../board/step-handle.ts';
 import type { SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
-import { isControlPlane } from '../planning.ts';
-import type { Planning } from '../planning.ts';
+import { isControlPlane } from '../../planning/planning.ts';
+import type { Planning } from '../../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';

@@ -1,0 +1,136 @@
+import type { ApiKind } from '../../model/api-kinds.ts';
+import { below, identityOf, itemsOf, textOf } from '../../model/api-object.ts';
+import type { ObjectRef } from '../../model/part-lists.ts';
+import { LISTING, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
+import { API_ACCESS, apiAs } from '../../shell/api-requests.ts';
+import { kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
+import { command } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import { linesOf, sectionsOf, unreadable } from '../../facts/observe/sections.ts';
+import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
+import type { AddonRecords } from './addon-records.ts';
+import { recordedRefs } from './addon-records.ts';
+import type { ListedObject } from './object-listing.ts';
+import { parseListing } from './object-listing.ts';
+
+/** The last revision of a release of Helm. */
+export interface ReleaseFact {
+  readonly revision: number;
+  /** Helm's word, such as `deployed` or `pending-upgrade`. */
+  readonly status: string;
+  /** A run of kubewright made this revision. */
+  readonly isOwn: boolean;
+  readonly secretsDigest: string;
+  /** Some revision has worked, so the next one is an upgrade. */
+  readonly wasDeployed: boolean;
+}
+
+/** The current state of charts and manifests. */
+export interface LiveAddons {
+  /** Recorded objects that exist, by `identityOf`. */
+  readonly objects: ReadonlyMap<string, ListedObject>;
+  /** All releases, by `namespace/name`. */
+  readonly releases: ReadonlyMap<string, ReleaseFact>;
+  /** The objects in revisions that somebody else has made, by `namespace/name` of the release. Absent unless a plan has read them. */
+  readonly inherited?: ReadonlyMap<string, readonly ObjectRef[]>;
+  readonly kinds: readonly ApiKind[];
+  /** Images of all pods. Empty unless asked for. */
+  readonly images: readonly string[];
+}
+
+/** A release of Helm. Other namespaces may have releases of the same name. */
+export interface ReleaseName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export const releaseKey = ({ namespace, name }: ReleaseName): string => `${namespace}/${name}`;
+
+export const NOTHING_LIVE: LiveAddons = { objects: new Map(), releases: new Map(), kinds: [], images: [] };
+
+const DISCOVERY = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+/** The contents of Helm's Secrets stay on the API server. */
+const METADATA = 'application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadataList';
+const TIMEOUT = timeFlag('--request-timeout', 30);
+
+function askedFor({ apiVersion, kind, name, namespace }: ObjectRef): string {
+  return JSON.stringify({ apiVersion, kind, metadata: { name, namespace } });
+}
+
+/** A kind that the cluster no longer has is no error: its objects are gone. */
+function listingShell(refs: readonly ObjectRef[]): string {
+  if (refs.length === 0) return ':';
+  return `${command('printf', '%s\\n', ...new Set(refs.map(askedFor)))} | ${kubectl(TIMEOUT, ...LISTING)} 2> "$d/complaints" && exit 0
+[ -s "$d/complaints" ] && ! grep -vE 'no matches for kind|^ensure CRDs|^Warning:|^[EW][0-9]{4} ' "$d/complaints" >&2`;
+}
+
+interface Extras {
+  readonly withImages?: boolean;
+  /** Objects to list besides those of the records. */
+  readonly more?: readonly ObjectRef[];
+}
+
+/** One script for all add-ons. It changes nothing. */
+export function liveAddonsScript(records: AddonRecords, { withImages = false, more = [] }: Extras = {}): string {
+  const images = kubectl(TIMEOUT, 'get', 'pods', '-A', '-o', String.raw`jsonpath={range .items[*].spec['containers','initContainers'][*]}{.image}{"\n"}{end}`);
+  const sections = [
+    { name: 'objects', shell: listingShell([...Object.values(records).flatMap(recordedRefs), ...more]) },
+    { name: 'releases', shell: apiAs(METADATA, '/api/v1/secrets?labelSelector=owner%3Dhelm') },
+    { name: 'core', shell: apiAs(DISCOVERY, '/api') },
+    { name: 'groups', shell: apiAs(DISCOVERY, '/apis') },
+    { name: 'images', shell: withImages ? `${images} > "$d/all-images" && sort -u "$d/all-images"` : ':' },
+  ];
+  return `${OWN_API_SERVER}\n${sectionScript(sections, API_ACCESS)}`;
+}
+
+/** Throws `remote-failed` if a part of the answer is missing. */
+export function parseLiveAddons(answer: string): LiveAddons {
+  const sections = sectionsOf(answer);
+  const why = whyUnanswered(sections, ['objects', 'releases', 'core', 'groups', 'images']);
+  if (why !== undefined) throw unreadable(`the add-ons could not be read: ${why}`);
+  const items = (name: string): readonly unknown[] => {
+    try {
+      return itemsOf(below(JSON.parse(sections.get(name) ?? ''), 'items'));
+    } catch {
+      throw unreadable(`section ${name} is not JSON`);
+    }
+  };
+  return {
+    objects: new Map(parseListing(sections.get('objects') ?? '').map((object) => [identityOf(object.ref), object])),
+    releases: releasesOf(items('releases')),
+    kinds: [...items('core'), ...items('groups')].flatMap(kindsOf),
+    images: linesOf(sections.get('images') ?? ''),
+  };
+}
+
+function releasesOf(secrets: readonly unknown[]): ReadonlyMap<string, ReleaseFact> {
+  const label = (secret: unknown, key: string): string => textOf(below(secret, 'metadata', 'labels', key));
+  const revisionOf = (secret: unknown): number => Number(label(secret, 'version')) || 0;
+  const releases = new Map<string, ReleaseFact>();
+  for (const secret of secrets.toSorted((a, b) => revisionOf(a) - revisionOf(b))) {
+    const key = `${textOf(below(secret, 'metadata', 'namespace'))}/${label(secret, 'name')}`;
+    const status = label(secret, 'status');
+    releases.set(key, {
+      revision: revisionOf(secret),
+      status,
+      isOwn: label(secret, REVISION_LABEL) === label(secret, 'version'),
+      secretsDigest: label(secret, SECRETS_LABEL),
+      wasDeployed: !status.startsWith('uninstall') && (releases.get(key)?.wasDeployed === true || status === 'deployed' || status === 'superseded'),
+    });
+  }
+  return releases;
+}
+
+function kindsOf(group: unknown): readonly ApiKind[] {
+  const name = textOf(below(group, 'metadata', 'name'));
+  return itemsOf(below(group, 'versions'))
+    .flatMap((version) =>
+      itemsOf(below(version, 'resources')).map((resource) => ({
+        apiVersion: `${name === '' ? '' : `${name}/`}${textOf(below(version, 'version'))}`,
+        kind: textOf(below(resource, 'responseKind', 'kind')),
+        isNamespaced: below(resource, 'scope') === 'Namespaced',
+        plural: textOf(below(resource, 'resource')),
+      })),
+    )
+    .filter(({ apiVersion, kind, plural }) => /^[a-z0-9][a-z0-9./-]* \w+ [a-z0-9-]+$/.test(`${apiVersion} ${kind} ${plural}`));
+}

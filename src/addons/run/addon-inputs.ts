@@ -1,0 +1,67 @@
+import { relative } from 'node:path';
+import type { AddonEntry, SecretValue, Values } from '../../model/addon-entry.ts';
+import { dottedPath } from '../../model/addon-entry.ts';
+import { isMap } from '../../model/api-object.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import { sha256 } from '../../util/sha256.ts';
+import { secretOf } from '../../app/files/operator-secrets.ts';
+import { invalidAddon } from './addon-error.ts';
+import type { Files } from './local-files.ts';
+import { sourceFiles, valuesFiles } from './local-files.ts';
+import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
+
+/** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
+export interface Remote {
+  readonly sha256: string;
+  readonly bytes: () => Promise<Buffer>;
+}
+
+/** Everything that decides the objects of an add-on. */
+export interface AddonInputs {
+  readonly entry: AddonEntry;
+  readonly files: Files;
+  readonly remote: Remote | undefined;
+  readonly values: Values;
+  readonly secrets: readonly (Pick<SecretValue, 'path'> & { readonly value: string })[];
+  /** The same on every workstation. It leaves out the secret values, because anybody could try to guess them from it. */
+  readonly digest: string;
+}
+
+/** Reads the files and the secrets of an entry. Starts no program. Throws `addon-invalid`. */
+export async function readInputs(entry: AddonEntry, remote: Remote | undefined): Promise<AddonInputs> {
+  const { name, type, namespace, from, ignored, isPrivileged } = entry;
+  const files = await sourceFiles(entry);
+  const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
+  const values = type === 'chart' ? [entry.presetValues, ...written, entry.values].reduce(merged) : {};
+  if (hasRoundedNumber(values)) throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
+  const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
+    path,
+    value: secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
+  }));
+  const content = from.at === 'local' ? [...files].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)]) : from.at === 'preset' ? from.objects : remote?.sha256;
+  const digest = sha256(canonicalJson({ type, namespace, content, values, secrets: secrets.map(({ path }) => path), ignored, isPrivileged })).slice(0, 16);
+  return { entry, files, remote, values, secrets, digest };
+}
+
+function valuesIn(addon: string, file: string, bytes: Buffer): Values {
+  const documents = parseDocuments(bytes.toString('utf8'), { addon, file });
+  if (!documents.every(isMap)) throw invalidAddon(addon, `${file} is not a map of values`);
+  return documents.reduce(merged, {});
+}
+
+/** Merges maps, and replaces everything else, as Helm does with several files. */
+export function merged(base: Values, over: Values): Values {
+  const inner = Object.entries(over).map(([key, value]) => [key, isMap(value) && isMap(base[key]) ? merged(base[key], value) : value] as const);
+  return { ...base, ...Object.fromEntries(inner) };
+}
+
+/** The secrets as a tree of values. */
+export function secretTree(secrets: AddonInputs['secrets']): Values {
+  return secrets.map(({ path, value }) => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Values).reduce(merged, {});
+}
+
+/** The file that Helm gets on the node, and the digest that the node puts on the release. */
+export function secretsFile({ secrets }: AddonInputs): { readonly text: string; readonly digest: string } {
+  const text = canonicalJson(secretTree(secrets));
+  return { text, digest: sha256(text).slice(0, 32) };
+}

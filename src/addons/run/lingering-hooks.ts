@@ -1,0 +1,37 @@
+import type { DryRun } from '../facts/dry-run.ts';
+import type { ApiObject } from '../../model/api-object.ts';
+import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
+import { isImmutable } from './judge-object.ts';
+import { hookEvents } from './render-chart.ts';
+import type { Rendering } from './rendering.ts';
+import type { Standing } from './standing.ts';
+
+interface OfRelease extends Pick<Standing, 'inputs' | 'release'> {
+  readonly rendering: Rendering;
+}
+
+/** Matches the events of the hooks that the next revision runs. */
+export const nextEvents = ({ release }: Pick<Standing, 'release'>): RegExp => (release?.wasDeployed === true ? /-upgrade$/ : /-install$/);
+
+/** The Jobs and pods with a fixed name among the hooks of these events, each with its namespace. */
+export function hookJobs({ hooks }: Rendering, events: RegExp, namespace: string): readonly ApiObject[] {
+  return hooks
+    .filter((hook) => isJobOrPod(hook) && textOf(hook.metadata.name) !== '' && hookEvents(hook).some((event) => events.test(event)))
+    .map((hook) => ({ ...hook, metadata: { ...hook.metadata, namespace: textOf(hook.metadata.namespace) || namespace } }));
+}
+
+/** Jobs and pods among the next hooks that Helm does not delete before it runs them. Without a policy, it does. */
+export function lingeringHooks(rendered: OfRelease): readonly ApiObject[] {
+  const lingers = (hook: ApiObject): boolean => {
+    const policy = textOf(below(hook, 'metadata', 'annotations', 'helm.sh/hook-delete-policy'));
+    return policy !== '' && !policy.includes('before-hook-creation');
+  };
+  return hookJobs(rendered.rendering, nextEvents(rendered), rendered.inputs.entry.namespace).filter(lingers);
+}
+
+/** Whether an earlier run of a hook makes every later revision fail: it has failed, or it cannot take the new fields. */
+export function blocksHook({ live, result }: DryRun): boolean {
+  if (live === undefined || hookEvents(live).length === 0) return false;
+  const isFailure = (condition: unknown): boolean => below(condition, 'type') === 'Failed' && below(condition, 'status') === 'True';
+  return below(live, 'status', 'phase') === 'Failed' || itemsOf(below(live, 'status', 'conditions')).some(isFailure) || isImmutable(result);
+}

@@ -1,0 +1,151 @@
+import type { Artifact } from '../../artifacts/artifact.ts';
+import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
+import type { AddonChangeJson } from '../../contract/addon-change.ts';
+import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
+import { AppError } from '../../errors/app-error.ts';
+import type { AddonRecords } from '../facts/addon-records.ts';
+import { recordIn } from '../facts/addon-records.ts';
+import type { LiveAddons } from '../facts/live-addons.ts';
+import { NOTHING_LIVE } from '../facts/live-addons.ts';
+import type { Host } from '../../hosts/host.ts';
+import type { AddonEntry } from '../../model/addon-entry.ts';
+import { kindsIn, stableKinds } from '../../model/api-kinds.ts';
+import type { SlotId } from '../../plan/plan.ts';
+import type { AddonWork } from '../../planners/planning/addon-work.ts';
+import type { AddonConsent } from '../../app/consents/addon-consents.ts';
+import { readInputs } from './addon-inputs.ts';
+import type { SupplyContext } from './addon-supply.ts';
+import { openSupply } from './addon-supply.ts';
+import { afterComparison, rememberComparison } from './comparisons.ts';
+import type { Offline, Prepared } from './entry-about.ts';
+import { offlineProblems, prepare } from './entry-about.ts';
+import { judgeAddons } from './judge-addons.ts';
+import { readDryRuns, readLive } from './read-addons.ts';
+import { renderAll } from './render-all.ts';
+import type { Rendering } from './rendering.ts';
+import type { Standing } from './standing.ts';
+import { standingOf } from './standing.ts';
+import type { Verdict } from './verdict.ts';
+import type { Owner } from './whole-problems.ts';
+import { movedEntry, objectsLeavingCharts, ownerOf, secondPlugins, sharedObjects, unservedObjects } from './whole-problems.ts';
+
+export interface AddonRequest extends SupplyContext, Offline {
+  readonly entries: readonly AddonEntry[];
+  readonly records: AddonRecords;
+  /** A control plane. Undefined if the cluster does not exist yet. */
+  readonly host: Pick<Host, 'read'> | undefined;
+  /** The version of Kubernetes after this plan. */
+  readonly kubernetes: string;
+  /** Versions that an upgrade will reach. All add-ons must fit them, also those that do not change. */
+  readonly upgradesTo: readonly string[];
+  /** Built-in add-ons and their objects. */
+  readonly builtIn: readonly Owner[];
+  readonly architectures: readonly Architecture[];
+  readonly encryptsSecrets: boolean;
+  /** The result of `allowedDeletions`. */
+  readonly allowedDeletions?: readonly string[] | undefined;
+  /** Names of add-ons whose removal runs no hooks. */
+  readonly withoutHooks?: readonly string[];
+  /** The folder where plans note that touched objects are still as the file has them. */
+  readonly comparisons?: string;
+}
+
+export interface AddonPlan {
+  readonly work: readonly AddonWork[];
+  readonly changes: readonly AddonChangeJson[];
+  readonly consents: readonly AddonConsent[];
+  readonly given: ReadonlyMap<SlotId, Uint8Array>;
+  readonly pins: readonly LockedAddonJson[];
+  readonly images: ByArchitecture<ReadonlyMap<string, Artifact>>;
+}
+
+/**
+ * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if some add-on has to be rendered, and two
+ * more for a takeover. Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
+ */
+export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
+  const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } = request;
+  const { signal } = workshop;
+  const supply = await openSupply(request);
+  const [live, inputs] = await Promise.all([
+    host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
+    Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
+  ]);
+  const standings = await Promise.all(inputs.map((each) => afterComparison(comparisons, standingOf(each, recordIn(records, each.entry.name), live))));
+  const due = standings.filter(({ state }) => state !== 'current');
+  if (due.length > 0) request.onProgress(`rendering ${due.map(({ inputs: { entry } }) => entry.name).join(', ')}`);
+  const now = await renderFor(kubernetes, due, live, request);
+  const prepared = standings.map((each) => prepare(each, now.renderings.get(each.inputs.entry.name), { supply, isBundled: bundle !== undefined }));
+  refuse([...now.problems, ...problemsOf(prepared, live, request)]);
+  for (const version of request.upgradesTo) await checkUpgrade(version, standings, live, request);
+  const rendered = prepared.flatMap((each) => (each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }]));
+  const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
+  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks, allowedDeletions });
+  refuse(verdicts.flatMap(({ problems }) => problems));
+  const unchanged = standings.filter(({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work));
+  await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
+  const pins = prepared.flatMap(({ pin }) => pin ?? []);
+  return {
+    work: verdicts.map(({ work }) => work),
+    changes: verdicts.map((verdict) => ({ ...verdict.change, notes: [...verdict.change.notes, ...notesOf(verdict, request)] })),
+    consents: verdicts.flatMap(({ consents }) => consents),
+    given: new Map(verdicts.flatMap(({ given }) => given)),
+    pins,
+    images: await supply.imagesFor(pins, request.architectures),
+  };
+}
+
+async function renderFor(
+  kubernetes: string,
+  some: readonly Standing[],
+  live: LiveAddons,
+  { workshop }: AddonRequest,
+): Promise<{ readonly renderings: ReadonlyMap<string, Rendering>; readonly problems: readonly string[] }> {
+  const target = { kubernetes, kinds: kindsIn(kubernetes, live.kinds.length === 0 ? stableKinds : live.kinds) };
+  const renderings = await renderAll(
+    some.map(({ inputs, release }) => ({ inputs, isUpgrade: release?.wasDeployed === true })),
+    target,
+    workshop,
+  );
+  return { renderings, problems: [...renderings].flatMap(([name, rendering]) => unservedObjects(name, rendering, target)) };
+}
+
+/** The new owner of an add-on that was handed over has its own files. */
+async function checkUpgrade(version: string, standings: readonly Standing[], live: LiveAddons, request: AddonRequest): Promise<void> {
+  const own = standings.filter(({ inputs, state }) => !(inputs.entry.isBootstrapOnly && state === 'current') && (version !== request.kubernetes || state === 'current'));
+  if (own.length === 0) return;
+  request.onProgress(`checking the add-ons against Kubernetes ${version}`);
+  refuse((await renderFor(version, own, live, request)).problems);
+}
+
+function problemsOf(prepared: readonly Prepared[], live: LiveAddons, request: AddonRequest): readonly string[] {
+  const owners = prepared.map((each) => ownerOf(each, each.rendering));
+  return [
+    ...sharedObjects([...request.builtIn, ...owners]),
+    ...objectsLeavingCharts(request.entries, request.records, owners, live),
+    ...prepared.flatMap(movedEntry),
+    ...secondPlugins(request.entries, request.records),
+    ...(request.bundle === undefined ? [] : prepared.flatMap((each) => offlineProblems(each, request))),
+  ];
+}
+
+const SHOWN_PROBLEMS = 30;
+
+function refuse(problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  const more = problems.length > SHOWN_PROBLEMS ? [`and ${problems.length - SHOWN_PROBLEMS} more`] : [];
+  throw new AppError('refused', 'the add-ons cannot be applied; nothing was changed', {
+    details: [...problems.slice(0, SHOWN_PROBLEMS), ...more],
+    hint: 'correct the add-ons in the cluster file',
+  });
+}
+
+function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest): readonly string[] {
+  if (!('entry' in work)) return [];
+  const { entry } = work;
+  const hasSecrets = entry.type === 'chart' && entry.secretValues.length > 0;
+  return [
+    ...(entry.isPreset && entry.isNetwork ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright'] : []),
+    ...(hasSecrets && !encryptsSecrets ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults'] : []),
+  ];
+}

@@ -1,0 +1,30 @@
+import { ETCD_CERTIFICATE_FILES } from '../facts/etcd-certificate-files.ts';
+import { moveMarkProbe, recordProbe } from '../../facts/adoption/adoption-record.ts';
+import { CONTROL_PLANE_COMPONENTS, KUBELET_CONFIG, KUBELET_FLAGS, PKI_DIR, SHARED_PKI_FILES, manifestPath } from '../../facts/kubernetes-paths.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
+import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
+import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
+
+const SERVING_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
+const PRESENT = [
+  PKI_DIR,
+  SERVING_CERTIFICATE,
+  ...SHARED_PKI_FILES.map((name) => `${PKI_DIR}/${name}`),
+  ...ETCD_CERTIFICATE_FILES,
+  ...Object.values(UNIT_ETCD_CA),
+  ...LOCAL_BALANCERS,
+];
+const READ = [...CONTROL_PLANE_COMPONENTS.map(manifestPath), KUBELET_CONFIG, KUBELET_FLAGS, ETCD_SWITCH];
+
+/** What an adoption asks every node, in addition to the probes of a deployment. */
+export const adoptionProbes: readonly ProbeRequest[] = [
+  recordProbe,
+  moveMarkProbe,
+  { probe: 'unit', unit: ETCD_UNIT },
+  { probe: 'certificate', path: SERVING_CERTIFICATE },
+  { probe: 'encryption-keys' },
+  ...kubeconfigsOf('control-plane').map((path) => ({ probe: 'kubeconfig', path }) as const),
+  ...PRESENT.map((path) => ({ probe: 'file', path, text: false }) as const),
+  ...READ.map((path) => ({ probe: 'file', path, text: true }) as const),
+];

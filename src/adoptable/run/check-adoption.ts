@@ -1,0 +1,137 @@
+import { presumedRelease } from '../../catalogue/catalogue.ts';
+import { judgedReportJson } from '../../contract/report.ts';
+import type { FindingJson, ReportJson } from '../../contract/report.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { recordOn } from '../../facts/adoption/adoption-record.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import { adoptionProbes } from '../plan/adoption-probes.ts';
+import { checkEtcdMove, checkMembership, moveWarnings } from '../plan/checks/check-etcd-move.ts';
+import { checkEtcd, checkMembers } from '../plan/checks/check-etcd.ts';
+import { checkMachines, checkNodes } from '../plan/checks/check-nodes.ts';
+import { compareSettings } from '../plan/checks/compare-settings.ts';
+import { Notes } from '../plan/checks/notes.ts';
+import { configurationOf, readClusterSettings } from '../plan/checks/read-cluster-settings.ts';
+import { readFlags } from '../plan/checks/read-flags.ts';
+import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
+import { readKubelets } from '../plan/checks/read-kubelets.ts';
+import { readRuntimes } from '../plan/checks/read-runtime.ts';
+import { isMemberOf, membersOf } from '../plan/etcd-move.ts';
+import { controlPlanesOf, hasEtcdUnit } from '../plan/found-cluster.ts';
+import type { FoundCluster } from '../plan/found-cluster.ts';
+import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
+import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
+import { plainVersion } from '../../util/plain-version.ts';
+import type { Consent } from '../../app/consents/consents.ts';
+import { judgePreflight } from '../../app/deploy/preflight.ts';
+import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import type { SettleContext } from '../../app/look/observe-settled.ts';
+import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-foreign-cluster.ts';
+import { readinessPause } from './readiness-pause.ts';
+import { completeFile } from './complete-file.ts';
+import type { CompletedFile } from './complete-file.ts';
+import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
+import { untried } from './untried.ts';
+
+/** As in `--allow api-pause`. */
+const API_PAUSE = 'api-pause';
+
+export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
+  /** Its errors are the reasons against the adoption. It is not ok while a warning lacks its `--allow`. */
+  readonly report: ReportJson;
+  readonly found: FoundCluster;
+  /** The `--allow` flags that its warnings need. */
+  readonly flags: readonly string[];
+  /** An earlier run has done all stages. */
+  readonly isConverted: boolean;
+}
+
+/** Looks at the cluster, completes its file, and lists what an adoption converts and what prevents it. Changes nothing. Throws `refused` if there is nothing to adopt. */
+export async function checkAdoption(given: LoadedCluster, context: SettleContext, allowed: readonly Consent[]): Promise<AdoptionCheck> {
+  const look = await lookAtAll(given.cluster, [...preflightProbes, ...creatorProbes, ...adoptionProbes], context);
+  const { snapshot, found } = withSurveys(look, await surveyNodes(given.cluster, look, context));
+  const notes = new Notes();
+  checkNodes(found, notes);
+  const hasOtherNodes = notes.findings().length > 0;
+  const isResumed = isContinued(given, found, snapshot);
+  checkMembership(found, notes);
+  const { loaded, findings } = isResumed ? { loaded: given, findings: [] } : readCluster(given, { found, snapshot }, notes);
+  // Preflight would take the machines of other nodes for new ones.
+  const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
+  const isConverted = adoptionStateOf(found.facts) === 'converted';
+  const all: readonly FindingJson[] = [
+    ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
+    ...(isResumed ? [] : untried(found)),
+    ...(isConverted ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
+    // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
+    ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
+    ...findings,
+  ];
+  const open = all.filter(({ severity, code, node }) => severity === 'warning' && !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)));
+  const report = judgedReportJson(all, preflight?.unknown ?? [], open.length === 0 && all.every(({ severity }) => severity !== 'error'));
+  return { loaded, report, found, isConverted, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
+}
+
+/** Whether an earlier run has started this adoption. Then the cluster no longer shows its old settings, and the file has them. */
+function isContinued({ cluster, desired, path }: LoadedCluster, { facts, nodes }: FoundCluster, snapshot: Snapshot): boolean {
+  const state = adoptionStateOf(facts);
+  const records = nodes.flatMap(({ host }) => recordOn(host) ?? []);
+  const refuse = (message: string, hint: string): never => {
+    throw new AppError('refused', `${message}; nothing was changed`, { hint });
+  };
+  if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
+  if (state === 'finishing') refuse('the cluster is adopted already', 'run kubewright adopt --finish again');
+  if (state === 'finished' || (state === 'none' && records.length === 0 && isMadeByKubewright(cluster.nodes, snapshot)))
+    refuse('kubewright keeps this cluster already', 'use kubewright apply');
+  if (records.some((record) => record.desired !== desired))
+    refuse(
+      `${path} has changed since the adoption started`,
+      state === 'converted' ? 'run kubewright adopt --finish, then apply' : 'put the earlier file back, or run kubewright adopt --undo',
+    );
+  return state !== 'none' || records.length > 0;
+}
+
+function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found: FoundCluster; readonly snapshot: Snapshot }, notes: Notes): CompletedFile {
+  const held = configurationOf(found);
+  checkMachines(found, given.cluster.wide.endpoint.port, notes);
+  checkMembers(found, notes);
+  checkEtcdMove(found, notes);
+  checkEtcd(found, presumedRelease(plainVersion(found.facts.version)), notes);
+  if (held === undefined) {
+    notes.reject('adopt-setting', 'ConfigMap kube-system/kubeadm-config is missing or cannot be read', {
+      fix: 'adopt takes only clusters that kubeadm has set up. Kubespray uses it too',
+    });
+    return { loaded: undefined, findings: [] };
+  }
+  readClusterSettings(found, held, notes);
+  readFlags({ found, held, notes });
+  readKubelets(found, notes);
+  readKubeProxy(found, notes);
+  readRuntimes(found, notes);
+  const completed = completeFile(given, notes);
+  if (completed.loaded !== undefined) compareSettings({ cluster: completed.loaded.cluster, snapshot, found, held }, notes);
+  return completed;
+}
+
+/** The warning for clusters whose other control planes cannot serve while one restarts. */
+function pauses(found: FoundCluster): readonly FindingJson[] {
+  const evidence = pauseReasons(found);
+  if (evidence.length === 0) return [];
+  return [
+    {
+      code: API_PAUSE,
+      severity: 'warning',
+      title: 'the API pauses while etcd or the API server restarts',
+      evidence,
+      why: 'pods keep running, but nothing can change for up to a minute each time',
+      fix: `choose a quiet time, and add --allow ${API_PAUSE}`,
+    },
+  ];
+}
+
+function pauseReasons(found: FoundCluster): readonly string[] {
+  const controlPlanes = controlPlanesOf(found);
+  if (controlPlanes.length <= 2) return [controlPlanes.length === 1 ? 'the cluster has one control plane' : 'two members of etcd have no majority while one of them restarts'];
+  const old = membersOf(found).filter((member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)));
+  return old.length === 1 && controlPlanes.some(hasEtcdUnit) ? ['all API servers use one member of etcd, which restarts before they use the new ones'] : [];
+}

@@ -1,0 +1,89 @@
+import { homedir } from 'node:os';
+import { isMap, isSeq, parseDocument } from 'yaml';
+import type { Document } from 'yaml';
+import { minorOf, minors } from '../../catalogue/catalogue.ts';
+import { digestOfCluster } from '../../model/cluster-digest.ts';
+import type { FileSetting, Notes } from '../plan/checks/notes.ts';
+import { isFields } from '../../planners/documents/read-yaml.ts';
+import type { Finding } from '../../rules/finding.ts';
+import type { ReadFile } from '../../spec/files/read-files.ts';
+import { loadCluster } from '../../spec/load-cluster.ts';
+import { isError } from '../../spec/problem.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+
+/** The cluster file with the settings of the running cluster. Nothing is written yet. */
+export interface CompletedFile {
+  /** Undefined if it is not valid. The notes have the reasons then. */
+  readonly loaded: LoadedCluster | undefined;
+  /** What changes in it. */
+  readonly findings: readonly Finding[];
+}
+
+/** Keys that an adoption carries out, or that describe only the workstation. Any other would change the cluster in a way that `--undo` does not know. */
+const OF_NODES = 'role|labels|taints|ssh';
+const CARRIED_OUT = new RegExp(
+  `^(apiVersion|kind|metadata|spec\\.(${[
+    'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
+    'os\\.sysctls|(containerd|kubelet)\\.config|addons\\.metricsServer|endpoint\\.(mode|workerPort|external)',
+    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)`,
+    `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
+  ].join('|')}))(\\.|$)`,
+);
+const SHOWN_CHARACTERS = 160;
+
+/** Writes what the check has read into the text of the file. The running cluster wins over the file. Comments stay. */
+export function completeFile({ path, text }: LoadedCluster, notes: Notes): CompletedFile {
+  const document = parseDocument(text, { merge: true });
+  const evidence = notes.settings.flatMap((setting) => write(document, setting, notes));
+  for (const key of new Set(keysOf(document.toJS()).filter((each) => !CARRIED_OUT.test(each))))
+    notes.reject('adopt-file', `${path} has ${key}`, { fix: 'remove it for now, and add it again after adopt --finish' });
+  const after = evidence.length === 0 ? text : document.toString({ lineWidth: 0 });
+  const change: Finding = {
+    code: 'adopt-completes',
+    severity: 'notice',
+    title: `adopt writes these settings into ${path}`,
+    evidence,
+    why: 'the cluster runs with them, and the file must describe it',
+    fix: 'nothing. You can change them after adopt --finish',
+  };
+  return { loaded: load(path, { before: text, after }, notes), findings: evidence.length === 0 ? [] : [change] };
+}
+
+function keysOf(value: unknown, above = ''): readonly string[] {
+  if (Array.isArray(value) && above === 'spec.nodes') return value.flatMap((each) => keysOf(each, above));
+  return isFields(value) ? Object.entries(value).flatMap(([key, each]) => keysOf(each, above === '' ? key : `${above}.${key}`)) : [above];
+}
+
+const valueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
+  path.reduce<unknown>((inner, key) => (typeof inner === 'object' && inner !== null ? (inner as Record<string | number, unknown>)[key] : undefined), value);
+
+/** Returns a line about the change, if there is one. */
+function write(document: Document, { node, path: below, value }: FileSetting, notes: Notes): readonly string[] {
+  const nodes = document.getIn(['spec', 'nodes']);
+  const index = isSeq(nodes) ? nodes.items.findIndex((item) => isMap(item) && item.get('name') === node) : -1;
+  const path = node === undefined ? below : ['spec', 'nodes', index, ...below];
+  const place = node === undefined ? below.join('.') : `${below.join('.')} of ${node}`;
+  const was = valueAt(document.toJS(), path);
+  if (canonicalJson(was ?? null) === canonicalJson(value ?? null)) return [];
+  try {
+    if (value === undefined) document.deleteIn(path);
+    else document.setIn(path, document.createNode(value, { aliasDuplicateObjects: false }));
+  } catch {
+    notes.reject('adopt-file', `kubewright cannot write ${place}`, { fix: 'write the file without anchors and aliases there' });
+  }
+  const shown = (each: unknown): string => JSON.stringify(each).replace(new RegExp(`^(.{${SHOWN_CHARACTERS}}).{4,}$`), '$1...');
+  return [`${place}: ${value === undefined ? 'removed' : shown(value)}${was === undefined ? '' : ` (the file has ${shown(was)})`}`];
+}
+
+function load(path: string, { before, after }: { readonly before: string; readonly after: string }, notes: Notes): LoadedCluster | undefined {
+  // The texts come from nodes. A path in one of them must not lead to a file of the workstation.
+  const readFile: ReadFile = () => ({ why: 'adopt copies only the files that flags name. Put its content into the file that refers to it' });
+  const result = loadCluster(after, path, { minors, home: homedir(), readFile, whyMissing: () => undefined });
+  const minor = result.ok ? minorOf(result.cluster.wide.kubernetesVersion) : undefined;
+  if (result.ok && minor !== undefined)
+    return { path, text: after, cluster: result.cluster, minor, desired: digestOfCluster(result.cluster), warnings: [], ...(after !== before && { edited: { before, after } }) };
+  for (const problem of result.ok ? [] : result.problems.filter(isError))
+    notes.reject(problem.path === 'spec.kubernetes.version' ? 'adopt-version' : 'adopt-setting', `${problem.path}: ${problem.message}`, { why: problem.why });
+  return undefined;
+}

@@ -1,0 +1,112 @@
+import { AppError } from '../../errors/app-error.ts';
+import { onNode, podIn } from '../facts/found-pod.ts';
+import { parseSurvey, surveyScript } from '../facts/survey.ts';
+import type { SurveyRequest } from '../facts/survey.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import type { HostFacts } from '../../facts/host-facts.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { componentOf, valueOf } from '../../facts/machine/components.ts';
+import { kubeletConfigPath } from '../../facts/machine/kubelet-files.ts';
+import type { ProbeRequest } from '../../facts/probe-request.ts';
+import { knownHosts } from '../../facts/snapshot.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
+import { FILE_FLAGS } from '../../model/control-plane-files.ts';
+import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
+import { parseReported } from '../../model/reported.ts';
+import { known } from '../../plan/fact.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { REPLACED_UNIT_FILES } from '../plan/checks/read-kubelets.ts';
+import { movesEtcd, withEtcdParts } from '../plan/etcd-move.ts';
+import { BALANCER_SETTINGS, controlPlanesOf, hasEtcdUnit } from '../plan/found-cluster.ts';
+import type { FoundCluster, FoundNode } from '../plan/found-cluster.ts';
+import { peerURLOf } from '../../planners/planning/planning.ts';
+import { OWN_MEMBER } from '../../shell/kubectl.ts';
+import { count } from '../../util/count.ts';
+import { observeStarted } from '../../app/look/observe-started.ts';
+import type { SettleContext } from '../../app/look/observe-settled.ts';
+import { refuseUnseenNodes } from '../../app/plans/whole-cluster-plan.ts';
+import { refuseDisputed } from '../../app/refusals/refuse-disputed.ts';
+import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+
+const TIMEOUT_MS = 60_000;
+
+/** A look at which every node and an API server have answered. */
+export interface WholeLook {
+  readonly snapshot: Snapshot;
+  readonly facts: ClusterFacts;
+}
+
+/** Looks at all nodes. Throws `host-unreachable` and `cluster-unreachable`, because an adoption and its way back change every node. */
+export async function lookAtAll({ nodes }: Pick<Cluster, 'nodes'>, probes: readonly ProbeRequest[], context: SettleContext): Promise<WholeLook> {
+  context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
+  const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
+  refuseUnseenNodes(snapshot.hosts, 'its turn');
+  refuseDisputed(nodes, snapshot);
+  if (snapshot.cluster.state !== 'known')
+    throw new AppError('cluster-unreachable', `no API server answers: ${snapshot.cluster.why}`, {
+      hint: 'a control plane needs kubectl and a working /etc/kubernetes/admin.conf',
+      retry: 'safe',
+    });
+  return { snapshot, facts: snapshot.cluster.value };
+}
+
+/** The path on the node of the file that a flag names. */
+function fileOf(host: HostFacts, program: 'kube-apiserver' | 'kube-scheduler', flag: string): string | undefined {
+  const manifest = host.files[manifestPath(program)];
+  const [pod, path] = [podIn(manifest?.type === 'file' ? manifest.text : undefined), valueOf(componentOf(host, program), flag)];
+  return pod === undefined || path === undefined ? undefined : onNode(pod, path)?.path;
+}
+
+function requestFor(host: HostFacts): SurveyRequest {
+  const named = [...Object.values(FILE_FLAGS), { component: 'apiServer', flag: ENCRYPTION_FLAG } as const];
+  const paths = [
+    kubeletConfigPath(host),
+    ...REPLACED_UNIT_FILES,
+    ...BALANCER_SETTINGS.values(),
+    ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? []),
+  ];
+  const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) => fileOf(host, 'kube-apiserver', flag));
+  const servers = parseReported('servers', valueOf(componentOf(host, 'kube-apiserver'), 'etcd-servers') ?? '')?.split(',') ?? [OWN_MEMBER];
+  return {
+    paths: [...new Set(paths.filter((path) => path.startsWith('/')))],
+    etcd: ca === undefined || certificate === undefined || key === undefined ? undefined : { login: [ca, certificate, key], servers },
+  };
+}
+
+/** Asks each node for the files that its processes name. */
+export async function surveyNodes({ nodes }: Pick<Cluster, 'nodes'>, { snapshot }: WholeLook, { fleet, signal }: SettleContext): Promise<readonly FoundNode[]> {
+  const hosts = new Map(knownHosts(snapshot));
+  const surveyed = nodes.map(async ({ name, role, address }): Promise<FoundNode> => {
+    const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
+    if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not looked at`);
+    const survey = parseSurvey(await machine.read(surveyScript(requestFor(host)), { signal, timeoutMs: TIMEOUT_MS }));
+    return { name, role, address: address.openFor(name), host, survey };
+  });
+  return Promise.all(surveyed);
+}
+
+/**
+ * The look with the members of etcd that the survey has found. kubeadm's certificates for etcdctl may not exist yet. A member that runs as a unit counts under
+ * the name of its node, which it gets in this run.
+ */
+export function withSurveys({ snapshot, facts }: WholeLook, surveyed: readonly FoundNode[]): { readonly snapshot: Snapshot; readonly found: FoundCluster } {
+  const hosts = new Map(knownHosts(snapshot));
+  const seen = surveyed.map((node) => ({ ...node, host: hosts.get(toHostId(node.name)) ?? node.host }));
+  const answers = controlPlanesOf({ nodes: seen }).map(({ survey }) => survey.members);
+  const members = answers.find(({ state }) => state === 'known') ?? answers[0] ?? facts.etcdMembers;
+  const nodes = withEtcdParts(seen, members.state === 'known' ? members.value : []);
+  const nameOf = (peerURLs: readonly string[]): string | undefined => nodes.find((node) => hasEtcdUnit(node) && peerURLs.includes(peerURLOf(node.address)))?.name;
+  const etcdMembers = members.state === 'known' ? known(members.value.map((member) => ({ ...member, name: nameOf(member.peerURLs) ?? member.name }))) : members;
+  return { snapshot: { ...snapshot, cluster: known({ ...facts, etcdMembers }) }, found: { facts: { ...facts, etcdMembers }, nodes } };
+}
+
+/** The look as it will be after etcd has moved. Preflight takes a control plane without a member of its own for the remains of another cluster. */
+export function afterEtcdMove(snapshot: Snapshot, found: FoundCluster): Snapshot {
+  if (!movesEtcd(found)) return snapshot;
+  const controlPlanes = controlPlanesOf(found);
+  const members = controlPlanes.map(({ name, address }) => ({ id: '', name, peerURLs: [peerURLOf(address)], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false }));
+  const hosts = Object.fromEntries(controlPlanes.map(({ name, host }) => [name, known({ ...host, hasEtcdData: true })]));
+  return { hosts: { ...snapshot.hosts, ...hosts }, cluster: known({ ...found.facts, etcdMembers: known(members) }) };
+}

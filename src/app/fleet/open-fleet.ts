@@ -1,0 +1,58 @@
+import type { HostTarget } from '../../hosts/host.ts';
+import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
+import { SudoTrials } from '../../hosts/sudo-trials.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { toHostId } from '../../plan/plan.ts';
+import type { Fleet } from './fleet.ts';
+import type { Reach } from './fleet.ts';
+import { formerTarget, sshTargets } from './ssh-targets.ts';
+
+/** The machines of a cluster, reachable until disposed. */
+export interface OpenFleet extends AsyncDisposable {
+  readonly fleet: Fleet;
+  /** Opens machines that the cluster file no longer names, with their login from before the edit, or else the login for all nodes. */
+  readonly reach: Reach;
+  /** What sudo has said about the password. Absent for machines without SSH. */
+  readonly sudoTrials?: SudoTrials;
+}
+
+/** Connection timeout of commands that only look. Commands that change machines wait twice as long. */
+const LOOK_CONNECT_SECONDS = 5;
+
+export interface FleetAccess {
+  readonly signal: AbortSignal;
+  readonly onlyLooks?: boolean;
+  /** Password for sudo. Only users other than root need it. */
+  readonly sudoPassword?: string | undefined;
+  /** Those of an earlier fleet of this command. Each further try of a wrong password could lock the account. */
+  readonly sudoTrials?: SudoTrials | undefined;
+  /** The cluster before this command edited its file. */
+  readonly unedited?: Cluster | undefined;
+}
+
+/** Prepares SSH access to every node. Each connection opens when it is first needed. */
+export function openFleet(cluster: Cluster, { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster }: FleetAccess): OpenFleet {
+  const opened: AsyncDisposable[] = [];
+  const open = (targets: readonly HostTarget[]): Fleet => {
+    const hosts = openSshHosts(targets, { signal, sudoPassword, sudoTrials, connectSeconds: onlyLooks === true ? LOOK_CONNECT_SECONDS : undefined });
+    opened.push(hosts);
+    return new Map([...hosts.hosts].map(([name, host]) => [toHostId(name), host]));
+  };
+  // `ui` and `status --watch` ask for the same machines every few seconds.
+  const reached = new Map<string, Fleet>();
+  const reach: Reach = (machines) => {
+    const targets = machines.map((machine) => formerTarget(machine, unedited));
+    const key = JSON.stringify(targets);
+    const fleet = reached.get(key) ?? open(targets);
+    reached.set(key, fleet);
+    return fleet;
+  };
+  return {
+    fleet: open(sshTargets(cluster)),
+    reach,
+    sudoTrials,
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all(opened.map((hosts) => hosts[Symbol.asyncDispose]()));
+    },
+  };
+}

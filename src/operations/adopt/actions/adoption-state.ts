@@ -1,0 +1,63 @@
+import { CONVERTED_ENTRIES, OWN_CONFIG_MAP, STATE_ENTRY, adoptionStateKey, keptKey } from '../../../facts/adoption/adoption-state.ts';
+import type { AdoptionState } from '../../../facts/adoption/adoption-state.ts';
+import type { ClusterFacts } from '../../../facts/cluster-facts.ts';
+import { foreign } from '../../../model/foreign.ts';
+import { kubectl } from '../../../shell/kubectl.ts';
+import { quote } from '../../../shell/quote.ts';
+import type { Kind } from '../../../actions/kind.ts';
+import { withCluster } from '../../../actions/predict.ts';
+import { configMapWords, printEntry } from './config-map-shell.ts';
+
+/** The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings. `none` deletes it. */
+export interface AdoptionStateAction {
+  readonly kind: 'adoption-state';
+  readonly state: AdoptionState;
+}
+
+const WORDS: Readonly<Record<AdoptionState, string>> = {
+  begun: `keep the old shared settings in ConfigMap ${OWN_CONFIG_MAP}`,
+  converted: 'record that the cluster is converted',
+  undoing: 'record that the adoption is being undone',
+  finishing: 'record that the adoption can no longer be undone',
+  finished: 'record that the adoption is finished, and delete the old shared settings',
+  none: `delete ConfigMap ${OWN_CONFIG_MAP}`,
+};
+const NAMES = configMapWords(OWN_CONFIG_MAP);
+
+/** One request creates the state together with the copies. */
+const BEGIN = [
+  'kept=$KW_IN/kept; mkdir -p "$kept"',
+  ...CONVERTED_ENTRIES.map((entry) => `${printEntry(entry)} > "$kept"/${quote(keptKey(entry))}`),
+  'find "$kept" -type f -empty -delete',
+  `printf begun > "$kept/${STATE_ENTRY}"`,
+  `${kubectl('create', ...NAMES)} --from-file="$kept"`,
+].join('\n');
+
+function commandOf({ state }: AdoptionStateAction): string {
+  if (state === 'none') return kubectl('delete', ...NAMES, '--ignore-not-found');
+  const dropped = state === 'finished' ? CONVERTED_ENTRIES.map((entry) => [keptKey(entry), null] as const) : [];
+  return kubectl('patch', ...NAMES, '--type=merge', '-p', JSON.stringify({ data: { [STATE_ENTRY]: state, ...Object.fromEntries(dropped) } }));
+}
+
+function mapsAfter(state: AdoptionState, { [OWN_CONFIG_MAP]: own = {}, ...others }: ClusterFacts['configMaps']): ClusterFacts['configMaps'] {
+  if (state === 'none') return others;
+  const copies = CONVERTED_ENTRIES.flatMap((entry) => {
+    const text = state === 'begun' ? others[entry.configMap]?.[entry.key] : undefined;
+    return text === undefined ? [] : [[keptKey(entry), text] as const];
+  });
+  const left = Object.entries(own).filter(([key]) => state !== 'finished' || !CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key));
+  return { ...others, [OWN_CONFIG_MAP]: { ...Object.fromEntries([...copies, ...left]), [STATE_ENTRY]: foreign(state) } };
+}
+
+export const adoptionStateKind: Kind<AdoptionStateAction> = {
+  words: ({ state }) => WORDS[state],
+  details: (action) => ({ command: action.state === 'begun' ? kubectl('create', ...NAMES) : commandOf(action) }),
+  probes: () => [],
+  progress: ({ state }, reading) => {
+    const fact = reading.read(adoptionStateKey);
+    if (fact.state !== 'known') return 'unknown';
+    return (state === 'begun' ? fact.value !== 'none' : fact.value === state) ? 'done' : 'absent';
+  },
+  script: (action) => ({ shell: action.state === 'begun' ? BEGIN : commandOf(action), inputs: [] }),
+  predict: ({ state }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: mapsAfter(state, configMaps) })),
+};

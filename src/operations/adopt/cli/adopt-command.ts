@@ -1,0 +1,50 @@
+import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
+import { parseConsent } from '../../../app/consents/consent-words.ts';
+import { fileAliases, sourceFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import { buildCommand } from '../../../cli/help/build-command.ts';
+import { describeCommand } from '../../../cli/help/describe.ts';
+import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import type { AdoptFlags } from './adopt.ts';
+
+export const adoptCommand = buildCommand<AdoptFlags, []>({
+  loader: async () => (await import('./adopt.ts')).adopt,
+  parameters: {
+    flags: {
+      ...carryOutFlags,
+      host: {
+        kind: 'parsed',
+        parse: parseNamedHost,
+        optional: true,
+        placeholder: 'USER@ADDRESS',
+        brief: 'a control plane; kubewright finds the other nodes and writes a new cluster file',
+      },
+      identityFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'private key for --host; by default ssh chooses' },
+      knownHosts: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'known host keys for --host; by default those of your ssh' },
+      check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only list what is converted, what stays, and what prevents the adoption' },
+      undo: { kind: 'boolean', optional: true, withNegated: false, brief: 'restore the old layout; no data is lost' },
+      finish: { kind: 'boolean', optional: true, withNegated: false, brief: 'delete the old layout; --undo is not possible afterwards' },
+      allow: {
+        kind: 'parsed',
+        parse: parseConsent,
+        optional: true,
+        variadic: ',',
+        placeholder: 'CODE[=NODE]',
+        brief: 'continue despite this warning, such as adopt-untried, api-pause or move-etcd',
+      },
+      ...sourceFlag,
+      ...verifyFlag,
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'take over a running cluster that Kubespray or kubeadm made',
+    text: [
+      "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.",
+      'Clusters with etcd in several static pods or on other machines, and those before 1.33, were tested only in a simulation. They need --allow adopt-untried.',
+      'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
+      'Until --finish, --undo restores the old layout, and other commands that change the cluster are rejected.',
+      'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',
+    ].join('\n'),
+    examples: ['kubewright adopt --check', 'kubewright adopt', 'kubewright adopt --host root@10.0.0.11', 'kubewright adopt --undo', 'kubewright adopt --finish'],
+  }),
+});

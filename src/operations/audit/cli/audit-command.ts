@@ -1,0 +1,81 @@
+import { buildCommand } from '../../../cli/help/build-command.ts';
+import type { AuditFlags } from './audit.ts';
+import { describeCommand } from '../../../cli/help/describe.ts';
+import { commonAliases, commonFlags, statsFlag, takeOverFlag } from '../../../cli/flags/flags.ts';
+import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
+import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import type { Propose } from '../../../cli/completion/proposals.ts';
+
+/** Codes of the audit's rules. */
+export const proposeRuleCodes: Propose = async function () {
+  return (await this.verbs.audit()).ruleCodes();
+};
+
+export const auditCommand = buildCommand<AuditFlags, []>({
+  loader: async () => (await import('./audit.ts')).audit,
+  parameters: {
+    flags: {
+      host: {
+        kind: 'parsed',
+        parse: parseNamedHost,
+        optional: true,
+        variadic: ',',
+        placeholder: 'USER@ADDRESS',
+        brief: 'a control plane; kubewright finds the other machines through it',
+      },
+      file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'cluster file [default without --host = cluster.yaml]' },
+      identityFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'private key for --host; by default ssh chooses' },
+      knownHosts: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'known host keys for --host; by default those of your ssh' },
+      failOn: { kind: 'enum', values: ['error', 'warning', 'notice'], default: 'error', brief: 'exit with 7 for findings of this severity or higher' },
+      explain: {
+        kind: 'parsed',
+        parse: String,
+        proposeCompletions: proposeRuleCodes,
+        optional: true,
+        placeholder: 'CODE',
+        brief: 'only explain this code',
+      },
+      fix: { kind: 'boolean', optional: true, withNegated: false, brief: 'repair what was found: show the plan, ask, carry it out, and look again' },
+      only: {
+        kind: 'parsed',
+        parse: String,
+        proposeCompletions: proposeRuleCodes,
+        optional: true,
+        variadic: ',',
+        placeholder: 'CODE',
+        brief: 'with --fix: repair only findings with this code',
+      },
+      dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: only show the plan' },
+      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: do not ask before changing nodes' },
+      takeOver: { ...takeOverFlag.takeOver, brief: `with --fix: ${takeOverFlag.takeOver.brief}` },
+      stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },
+      ...sudoFlags,
+      ...commonFlags,
+    },
+    aliases: { ...commonAliases, f: 'file', y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'find faults that will break a cluster later, in any kubeadm cluster',
+    text: [
+      'Finds settings that let a cluster fail when one node goes. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
+      'It changes nothing. It also reports what it could not see, which does not change the exit code.',
+      '--fix repairs what it can while the cluster serves, one control plane after another, and keeps what it replaces. For the rest, it prints the manual steps.',
+    ].join('\n'),
+    usage: [
+      '--host USER@ADDRESS... [--identity-file FILE] [--known-hosts FILE] [--fail-on error|warning|notice]',
+      '[--file FILE] [--fail-on error|warning|notice]',
+      '--fix [--host USER@ADDRESS... | --file FILE] [--only CODE]... [--dry-run] [--yes]',
+      '--explain CODE',
+    ],
+    examples: [
+      'kubewright audit --host root@10.0.0.11',
+      'kubewright audit --host ops@10.0.0.11 --ask-sudo-password',
+      'kubewright audit --fail-on warning',
+      'kubewright audit --explain shared-advertise-address',
+      "kubewright audit --host root@10.0.0.11 -o json | jq '.findings[].code'",
+      'kubewright audit --fix --dry-run --host root@10.0.0.11',
+      'kubewright audit --fix --yes --only shared-advertise-address --host root@10.0.0.11',
+    ],
+  }),
+});
+

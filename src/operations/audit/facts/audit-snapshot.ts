@@ -1,0 +1,16 @@
+import type { Fact } from '../../../plan/fact.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { AuditFacts } from './audit-facts.ts';
+
+/** A machine that an audit looked at or tried to look at. */
+export interface AuditedMachine {
+  /** The node's name in the cluster, or otherwise the address that kubewright connected to. */
+  readonly name: string;
+  readonly address: string;
+  readonly facts: Fact<AuditFacts>;
+}
+
+export interface AuditSnapshot {
+  readonly machines: readonly AuditedMachine[];
+  readonly cluster: Fact<ClusterView>;
+}

@@ -1,0 +1,105 @@
+import { known, unknown } from '../../../plan/fact.ts';
+import type { Fact } from '../../../plan/fact.ts';
+import type { LineSetting, LineText } from '../../../facts/machine/machine-facts.ts';
+import { blocksOf, fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
+import type { RawCertificate } from '../../../facts/probes/certificates.ts';
+import { parseCertificates } from '../../../facts/probes/certificates.ts';
+import type { RawKubeconfig } from '../../../facts/probes/kubeconfigs.ts';
+import { keyedLine, kubeconfigFact, parseKubeconfigs } from '../../../facts/probes/kubeconfigs.ts';
+import { answersOf } from './ask-servers.ts';
+import type { InspectRequest } from './inspect-request.ts';
+import type { AuditFacts, BalancerFact, JoinFileFact, KubeconfigView, PathFact } from './audit-facts.ts';
+import { distinctCertificates, machineCertificate } from './machine-certificates.ts';
+import type { Discovered } from './parse-discovered.ts';
+
+type Inspected = Omit<AuditFacts, keyof Discovered>;
+
+/** Facts from the answer to `inspectScript`. Throws a plain error if the text is not such an answer. */
+export function parseInspected(answer: string, request: InspectRequest): Inspected {
+  const sections = sectionsOf(answer);
+  const of = (name: string): string => sections.get(name) ?? '';
+  const pems = parseCertificates(of('certificates'));
+  const rawKubeconfigs = parseKubeconfigs(of('kubeconfigs'));
+  const authorities = distinctCertificates([...pems.flatMap(([, found]) => found), ...rawKubeconfigs.flatMap(([, { authorities: found }]) => found)]);
+  const servers = linesOf(of('servers')).map((line) => fieldsOf(line, 3));
+  return {
+    certificates: Object.fromEntries(pems.flatMap(([path, [first]]) => (first === undefined ? [] : [[path, machineCertificate(first, authorities)]]))),
+    directories: listings(linesOf(of('directories'))),
+    publicKeys: Object.fromEntries(linesOf(of('keys')).map(publicKeyEntry)),
+    kubeconfigs: Object.fromEntries(rawKubeconfigs.map(([path, raw]) => [path, kubeconfigView(raw, authorities)])),
+    files: pathFacts(request.files, linesOf(of('files'))),
+    environmentFiles: Object.fromEntries(blocksOf(of('environment')).map(([path, block]) => [path, linesOf(block).flatMap(environmentLine)])),
+    balancers: blocksOf(of('balancers')).map(balancerOf),
+    joinFiles: blocksOf(of('joins')).map(joinFileOf),
+    names: Object.fromEntries(servers.flatMap(([kind, name = '', found = '']) => (kind === 'name' ? [[name, found.split(' ').filter((word) => word !== '')]] : []))),
+    answers: answersOf(servers),
+  };
+}
+
+function kubeconfigView(raw: RawKubeconfig, all: readonly RawCertificate[]): KubeconfigView {
+  const { clientCertificate: _plain, ...fact } = kubeconfigFact(raw);
+  return {
+    ...fact,
+    line: raw.server.line,
+    tlsServerName: raw.tlsServerName,
+    skipsVerification: raw.skipsVerification,
+    authorities: raw.authorities.map(({ fingerprint }) => fingerprint),
+    ...(raw.client !== undefined && { clientCertificate: machineCertificate(raw.client, all) }),
+  };
+}
+
+function listings(lines: readonly string[]): Readonly<Record<string, readonly string[]>> {
+  const found: Record<string, string[]> = {};
+  for (const line of lines) {
+    const [directory = '', name = ''] = fieldsOf(line, 2);
+    (found[directory] ??= []).push(name);
+  }
+  return found;
+}
+
+const KEY_WORDS: Readonly<Record<string, string>> = {
+  absent: 'the file does not exist',
+  unreadable: 'it contains no key',
+  'no-openssl': 'the machine has no openssl, which kubewright needs to read it',
+};
+
+function publicKeyEntry(line: string): readonly [string, Fact<string>] {
+  const [path = '', digest = ''] = fieldsOf(line, 2);
+  return [path, /^[0-9a-f]{64}$/.test(digest) ? known(digest) : unknown(KEY_WORDS[digest] ?? 'its answer is invalid')];
+}
+
+function pathFacts(paths: readonly string[], lines: readonly string[]): Readonly<Record<string, PathFact>> {
+  const facts: Record<string, PathFact> = Object.fromEntries(paths.map((path) => [path, { type: 'absent' }]));
+  for (const line of lines) {
+    const [kind = '', path = '', digest] = fieldsOf(line, 3);
+    if (kind === 'file' || kind === 'directory' || kind === 'other') facts[path] = { type: kind };
+    if (kind === 'digest' && digest !== undefined) facts[path] = { type: 'file', sha256: digest };
+  }
+  return facts;
+}
+
+function environmentLine(line: string): readonly LineSetting[] {
+  const [, number = '', name = '', value = ''] = /^(\d+):(?:export )?([A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
+  return name === '' ? [] : [{ name, value: value.trim().replace(/^["'](.*)["']$/, '$1'), line: Number(number) }];
+}
+
+/** haproxy: `server NAME HOST:PORT ...`; nginx: `server HOST:PORT;`. */
+function balancerOf([name, block]: readonly [string, string]): BalancerFact {
+  const [program = '', path = ''] = fieldsOf(name, 2);
+  const upstreams = linesOf(block).flatMap((line) => {
+    const [, number = '', words = ''] = /^(\d+): *server (.*)$/.exec(line) ?? [];
+    const address = words.replace(/;.*$/, '').split(' ')[program === 'haproxy' ? 1 : 0] ?? '';
+    return /^(?:[\w.-]+|\[[0-9a-fA-F:]+\]):\d+$/.test(address) ? [{ text: address, line: Number(number) }] : [];
+  });
+  return { program, path, upstreams };
+}
+
+function joinFileOf([path, block]: readonly [string, string]): JoinFileFact {
+  const entries = linesOf(block).map(keyedLine);
+  const find = (key: string): LineText | undefined => {
+    const entry = entries.find((candidate) => candidate.key === key);
+    return entry && { text: entry.value, line: entry.line };
+  };
+  const skips = find('unsafeSkipCAVerification');
+  return { path, endpoint: find('apiServerEndpoint'), skipsVerification: skips?.text === 'true' ? skips : undefined };
+}

@@ -1,0 +1,99 @@
+import type { ReportJson } from '../../../contract/report.ts';
+import { auditReportJson } from '../../../contract/report.ts';
+import type { RuleJson } from '../../../contract/rule.ts';
+import { ruleJson } from '../../../contract/rule.ts';
+import { AppError } from '../../../errors/app-error.ts';
+import type { AuditFacts } from '../facts/audit-facts.ts';
+import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
+import { COMPONENTS } from '../../../facts/machine/programs.ts';
+import { auditFindings, auditRules } from '../rules/audit-rules.ts';
+import type { RuleResult } from '../../../rules/finding.ts';
+import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
+import type { AuditLook } from './observe-for-audit.ts';
+import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
+import { lookForAudit } from './observe-for-audit.ts';
+
+export interface AuditRequest {
+  readonly reach: AuditReach;
+  readonly signal: AbortSignal;
+  /** Receives one line per activity. */
+  readonly onProgress?: (line: string) => void;
+}
+
+/**
+ * Inspects any cluster that was made with kubeadm, and changes nothing. The report lists what could not be seen. Throws `cluster-unreachable` if no machine
+ * answers or none is part of a cluster.
+ */
+export async function auditCluster({ only = [], ...request }: AuditRequest & { readonly only?: readonly string[] }): Promise<ReportJson> {
+  const { snapshot } = await lookAtCluster(request);
+  return reportOf(onlyOf(auditFindings(snapshot, new Date()), only), snapshot);
+}
+
+/** Findings with these codes, or all findings if no code is given. */
+export function onlyOf({ findings, unknown }: RuleResult, only: readonly string[]): RuleResult {
+  return { findings: only.length === 0 ? findings : findings.filter(({ code }) => only.includes(code)), unknown };
+}
+
+/** Inspects the whole cluster once. Throws `cluster-unreachable` if no machine answers or none is part of a cluster. */
+export async function lookAtCluster({ reach, signal, onProgress = () => undefined }: AuditRequest): Promise<AuditLook> {
+  onProgress('looking at the machines and the cluster');
+  const look = await lookForAudit(reach, signal, onProgress);
+  const { machines, cluster } = look.snapshot;
+  for (const line of [...look.doubts, ...trustWords(reach, cluster)]) onProgress(line);
+  if (!machines.some(({ facts }) => facts.state === 'known')) {
+    const details = unseenLines(machines.flatMap(({ facts }) => (facts.state === 'known' ? [] : [facts])));
+    throw new AppError('cluster-unreachable', 'kubewright could not inspect any machine', {
+      retry: 'safe',
+      hint: 'check the SSH access to one control plane, then run the command again',
+      details,
+    });
+  }
+  onProgress(`inspected ${machines.map(({ name }) => name).join(', ')}`);
+  if (cluster.state !== 'known' && !machines.some(({ facts }) => facts.state === 'known' && holdsCluster(facts.value))) throw noClusterOn(machines);
+  return look;
+}
+
+/** Without a cluster file, kubewright does not know the control planes. It trusts the machines that the user named. */
+function trustWords({ given, controlPlanes }: AuditReach, cluster: AuditSnapshot['cluster']): readonly string[] {
+  if (cluster.state !== 'known' || controlPlanes !== undefined) return [];
+  const { via } = cluster.value;
+  const isNamed = given.some(({ target }) => target.name === via);
+  return [
+    isNamed
+      ? `${via} reports the state of the cluster. kubewright trusts it because you named it`
+      : `${via} reports the state of the cluster. kubewright trusts it because its certificate is from the CA of ${given.map(({ target }) => target.name).join(', ')}, which you named`,
+  ];
+}
+
+const KUBERNETES = new Set<string>(COMPONENTS);
+
+/** A node runs at least a kubelet, or has a static pod or a kubeconfig for one. */
+function holdsCluster({ processes, manifests, kubeconfigs }: AuditFacts): boolean {
+  return processes.some(({ name }) => KUBERNETES.has(name)) || manifests.length > 0 || Object.keys(kubeconfigs).length > 0;
+}
+
+function noClusterOn(machines: AuditSnapshot['machines']): AppError {
+  const seen = machines.filter(({ facts }) => facts.state === 'known').map(({ name }) => name);
+  return new AppError('cluster-unreachable', `there is no cluster on ${seen.join(', ')}: no kubelet, static pod or kubeconfig of Kubernetes was found`, {
+    hint: 'name a control plane of the cluster',
+    details: unseenLines(machines.flatMap(({ facts }) => (facts.state === 'known' ? [] : [facts]))),
+  });
+}
+
+/** Findings in the form that commands print. */
+export function reportOf({ findings, unknown }: RuleResult, { machines }: Pick<AuditSnapshot, 'machines'>): ReportJson {
+  const factsOf = Object.fromEntries(machines.map(({ name, facts }) => [name, facts]));
+  return auditReportJson(findings, withAdvice(unknown, factsOf));
+}
+
+/** Describes a rule. Undefined if no rule has this code. */
+export function explainRule(code: string): RuleJson | undefined {
+  const rule = auditRules.find((candidate) => candidate.code === code);
+  if (rule === undefined) return undefined;
+  const { severity, grades, title, why, fix, isRepaired = false } = rule;
+  return ruleJson({ code, severity, ...(grades !== undefined && { grades }), title, why, fix, isRepaired });
+}
+
+export function ruleCodes(): readonly string[] {
+  return auditRules.map(({ code }) => code);
+}

@@ -1,0 +1,92 @@
+import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
+import { clusterKey } from '../../../facts/keys.ts';
+import type { View } from '../../../facts/snapshot.ts';
+import { isWorthDefragmenting } from '../../../model/etcd-database.ts';
+import { known } from '../../../plan/fact.ts';
+import { COMPACT_SHELL, DISARM_SHELL, WHOLE_DATABASE_SECONDS, defragShell } from '../../../shell/etcd-shell.ts';
+import type { Kind, MeansKind } from '../../../actions/kind.ts';
+import { withCluster } from '../../../actions/predict.ts';
+
+/** The database of this node's etcd member has few free pages. */
+export interface EtcdDefragmentedAction {
+  readonly kind: 'etcd-defragmented';
+  readonly node: string;
+}
+
+/** etcd has no old revisions. The API server removes them every five minutes, but cannot while there is an alarm. */
+export interface EtcdCompactedAction {
+  readonly kind: 'etcd-compacted';
+}
+
+/** No member of etcd has the alarm NOSPACE. */
+export interface EtcdAlarmAbsentAction {
+  readonly kind: 'etcd-alarm-absent';
+}
+
+/** The gate, the handover and the wait for the member need time too. */
+const MORE_SECONDS = 180;
+
+function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {
+  return withCluster(view, ({ etcdMembers }) => (etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {}));
+}
+
+export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
+  words: ({ node }) => `defragment the etcd database of ${node}`,
+  details: () => ({ command: 'etcdctl defrag' }),
+  disrupts: () => ['etcd'],
+  probes: () => [],
+  progress: ({ node }, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        `whether the etcd database of ${node} is fragmented`,
+        ({ etcdMembers }) => {
+          if (etcdMembers.state !== 'known') return 'unknown';
+          const database = etcdMembers.value.find(({ name }) => name === node)?.database;
+          return database !== undefined && isWorthDefragmenting(database) ? 'yes' : 'no';
+        },
+        String,
+      ),
+    );
+    if (fact.state !== 'known' || fact.value === 'unknown') return 'unknown';
+    return fact.value === 'yes' ? 'absent' : 'done';
+  },
+  lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
+  script: ({ node }) => ({ shell: defragShell(node), inputs: [] }),
+  predict: ({ node }, view) =>
+    withMembers(view, (member) =>
+      member.name === node && member.database !== undefined ? { ...member, database: { ...member.database, sizeBytes: member.database.usedBytes } } : member,
+    ),
+};
+
+export const etcdCompactedKind: MeansKind<EtcdCompactedAction> = {
+  words: () => 'remove old revisions from etcd',
+  details: () => ({ command: 'etcdctl compact REVISION' }),
+  probes: () => [],
+  lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
+  script: () => ({ shell: COMPACT_SHELL, inputs: [] }),
+  // How much is left is not known before, so every member is defragmented afterwards.
+  predict: (_action, view) => withMembers(view, (member) => (member.database === undefined ? member : { ...member, database: { ...member.database, usedBytes: 0 } })),
+};
+
+export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
+  words: () => 'disarm the alarm NOSPACE of etcd, so that it accepts changes again',
+  details: () => ({ command: 'etcdctl alarm disarm' }),
+  probes: () => [],
+  progress: (_action, reading) => {
+    const fact = reading.read(
+      clusterKey(
+        'alarm NOSPACE of etcd',
+        ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.some(({ alarms = [] }) => alarms.includes('NOSPACE')) ? 'yes' : 'no') : 'unknown'),
+        String,
+      ),
+    );
+    if (fact.state !== 'known' || fact.value === 'unknown') return 'unknown';
+    return fact.value === 'yes' ? 'absent' : 'done';
+  },
+  script: () => ({ shell: DISARM_SHELL, inputs: [] }),
+  predict: (_action, view) =>
+    withMembers(view, ({ alarms = [], ...member }) => {
+      const others = alarms.filter((alarm) => alarm !== 'NOSPACE');
+      return { ...member, ...(others.length > 0 && { alarms: others }) };
+    }),
+};

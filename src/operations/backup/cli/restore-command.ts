@@ -1,0 +1,63 @@
+import { buildCommand } from '../../../cli/help/build-command.ts';
+import { describeCommand } from '../../../cli/help/describe.ts';
+import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import { parseConsent } from '../../../app/consents/consent-words.ts';
+import type { RestoreFlags } from './restore.ts';
+import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+
+export const restoreCommand = buildCommand<RestoreFlags, [string]>({
+  loader: async () => (await import('./restore.ts')).restore,
+  parameters: {
+    flags: {
+      identity: { kind: 'parsed', parse: String, optional: true, placeholder: 'KEYFILE', brief: 'file with the secret key of a recipient, as age-keygen writes it' },
+      ...fileFlag,
+      ...sourceFlag,
+      ...sudoFlags,
+      ...commonFlags,
+      dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
+      allow: {
+        kind: 'parsed',
+        parse: parseConsent,
+        proposeCompletions: () => ['restore=', 'replace='],
+        optional: true,
+        variadic: ',',
+        placeholder: 'CODE[=NAME]',
+        brief:
+          'restore=CLUSTER: restore this cluster, with --yes; replace=CLUSTER: replace the cluster that is on the machines; CODE or CODE=NODE: continue despite this warning about the machines',
+      },
+      dead: { ...deadFlag.dead, brief: 'this control plane of the old cluster, which is no longer in the file, will not come back' },
+      ...takeOverFlag,
+      ...statsFlag,
+      ...verifyFlag,
+      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow restore=CLUSTER' },
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+    positional: {
+      kind: 'tuple',
+      parameters: [
+        {
+          parse: String,
+          placeholder: 'BACKUP',
+          brief: 'file that kubewright backup has written, its address s3://BUCKET/FILE, or the NODE:NAME of a snapshot in kubewright backup list',
+        },
+      ],
+    },
+  },
+  docs: describeCommand({
+    brief: 'create the cluster again from a backup',
+    text: [
+      'Creates the cluster of the cluster file with the objects and keys of a backup. The machines may be new ones with other names and addresses, or those of the old cluster.',
+      'It checks the whole backup before it connects to any machine. Then it shows the plan and asks. If something fails, run it again.',
+      'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. Its data stays on the machines.',
+      'Nodes, their pods, leases and events are not restored. Controllers create their pods again. Data in volumes is not part of a backup.',
+      'The file must ask for the version of Kubernetes in the backup. You can upgrade afterwards.',
+    ].join('\n'),
+    examples: [
+      'kubewright restore cp-3:before-1.37.2-etcd-3.6.8 --allow replace=demo',
+      'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --dry-run',
+      'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key -f new-machines.yaml',
+      'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --allow replace=demo',
+      'kubewright restore backups/demo-2026-01-31T120000Z.tar.age --identity backup.key --yes --allow restore=demo',
+    ],
+  }),
+});

@@ -1,0 +1,81 @@
+import { X509Certificate, createPrivateKey } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BackupFileJson, BackupManifestJson } from '../../../contract/backup.ts';
+import { SNAPSHOT_PATH } from './back-up-cluster.ts';
+import type { ScratchFolder } from './scratch-folder.ts';
+import { scratchFolder } from './scratch-folder.ts';
+import { SnapshotHash } from './snapshot-hash.ts';
+
+/** The CAs of a cluster: certificate and key. */
+const PAIRS = ['pki/ca', 'pki/front-proxy-ca', 'pki/etcd/ca'];
+const ONLY_OWN = 0o600;
+/** For the log of an etcd that starts with the snapshot. */
+const SPARE_BYTES = 256 * 1024 ** 2;
+
+/** The snapshot of a backup in a file that only this user can read. */
+export interface StoredSnapshot {
+  readonly folder: string;
+  readonly path: string;
+}
+
+/** The files of a backup, as they are decrypted. The small ones stay in memory. The snapshot gets into a file only if the caller wants it. */
+export class BackupContent implements AsyncDisposable {
+  readonly #wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>;
+  readonly #snapshotHash = new SnapshotHash();
+  readonly #small = new Map<string, Buffer>();
+  #scratch: ScratchFolder | undefined;
+  #file: FileHandle | undefined;
+  snapshot: StoredSnapshot | undefined;
+
+  constructor(wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>) {
+    this.#wantsSnapshot = wantsSnapshot;
+  }
+
+  /** All files except the snapshot, by their paths in the archive. */
+  get files(): ReadonlyMap<string, Buffer> {
+    return this.#small;
+  }
+
+  async begin(manifest: BackupManifestJson): Promise<void> {
+    if (!(await this.#wantsSnapshot(manifest))) return;
+    const sizeBytes = manifest.files.find(({ path }) => path === SNAPSHOT_PATH)?.sizeBytes ?? 0;
+    // The snapshot and one copy.
+    this.#scratch = await scratchFolder(2 * sizeBytes + SPARE_BYTES);
+    const path = join(this.#scratch.path, 'snapshot.db');
+    this.#file = await open(path, 'wx', ONLY_OWN);
+    this.snapshot = { folder: this.#scratch.path, path };
+  }
+
+  async add({ path }: BackupFileJson, chunk: Uint8Array): Promise<void> {
+    if (path !== SNAPSHOT_PATH) {
+      this.#small.set(path, Buffer.concat([this.#small.get(path) ?? Buffer.alloc(0), chunk]));
+      return;
+    }
+    this.#snapshotHash.update(chunk);
+    await this.#file?.writeFile(chunk);
+  }
+
+  /** What is wrong with the files, which are as they were when the backup was made. */
+  problem(): string | undefined {
+    if (!this.#snapshotHash.isComplete()) return 'its snapshot of etcd is not complete';
+    const odd = PAIRS.find((pair) => !isPair(this.#small.get(`${pair}.crt`), this.#small.get(`${pair}.key`)));
+    return odd === undefined ? undefined : `${odd}.key is not the key of ${odd}.crt`;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#file?.close();
+    await this.#scratch?.[Symbol.asyncDispose]();
+  }
+}
+
+function isPair(certificate: Buffer | undefined, key: Buffer | undefined): boolean {
+  if (certificate === undefined || key === undefined) return false;
+  try {
+    return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    // One of them is no PEM file.
+    return false;
+  }
+}

@@ -1,0 +1,163 @@
+import { open } from 'node:fs/promises';
+import type { ForeignObjects } from '../../../../model/foreign.ts';
+import { foreignObjects } from '../../../../model/foreign.ts';
+import type { Message } from './protobuf.ts';
+import { messageIn, textAt } from './protobuf.ts';
+import { readBucket } from './read-bolt.ts';
+import { volumeIn } from './backup-volumes.ts';
+import type { Volume } from '../../../../facts/workloads/workload-facts.ts';
+import { keptOf } from '../../../../facts/kept-settings.ts';
+import type { KeptSettings } from '../../../../facts/kept-settings.ts';
+import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-record.ts';
+
+const ROOT = '/registry/';
+/** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
+const REVISION_BYTES = 17;
+/** The API server writes it in front of objects (apimachinery, runtime/serializer/protobuf). */
+const OBJECT_MARK = Buffer.from('k8s\0');
+const ABORT_EVERY = 4096;
+
+/** Numbers of fields (generated.proto of each API group). */
+const KEY_VALUE = { key: 1, value: 5 } as const;
+const ENVELOPE = { raw: 2 } as const;
+const OBJECT = { metadata: 1, spec: 2, status: 3 } as const;
+const METADATA = { uid: 5, labels: 11, ownerReferences: 13 } as const;
+const OWNER = { controller: 6 } as const;
+const POD_SPEC = { nodeName: 10 } as const;
+const NODE_SPEC = { taints: 5 } as const;
+const TAINT = { key: 1, value: 2, effect: 3 } as const;
+const NODE_STATUS = { addresses: 5 } as const;
+const NODE_ADDRESS = { type: 1, address: 2 } as const;
+const CONFIG_MAP = { data: 2 } as const;
+const ENTRY = { key: 1, value: 2 } as const;
+
+/** Kinds that start pods, by their names in etcd. */
+const WORKLOADS: ReadonlySet<string> = new Set(['controllers', 'cronjobs', 'daemonsets', 'deployments', 'jobs', 'replicasets', 'statefulsets']);
+/** The only ConfigMaps that are read, besides the records of nodes. */
+const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
+
+export interface BackupPod {
+  /** `namespace/name`. */
+  readonly name: string;
+  /** Empty if no node was chosen yet. */
+  readonly node: string;
+  /** A controller would create it again, for example a ReplicaSet. */
+  readonly hasOwner: boolean;
+}
+
+/** What a restore needs to know about the objects in a snapshot. */
+export interface BackupObjects {
+  /** UID of the namespace kube-system, which identifies a cluster. */
+  readonly uid: string;
+  /** Internal address of each node. Empty if it has none. */
+  readonly nodes: Readonly<Record<string, string>>;
+  /** Labels and taints that came neither from Kubernetes nor from the cluster file. Only nodes that have some. */
+  readonly nodeSettings: ReadonlyMap<string, KeptSettings>;
+  readonly configMaps: ForeignObjects;
+  readonly pods: readonly BackupPod[];
+  readonly volumes: readonly Volume[];
+  /** `namespace/name` of everything that starts pods. */
+  readonly workloads: ReadonlySet<string>;
+}
+
+/** Reads the objects in a snapshot of etcd. Needs no etcd. Throws if the file is no such snapshot. */
+export async function readBackupObjects(path: string, signal: AbortSignal): Promise<BackupObjects> {
+  await using file = await open(path, 'r');
+  const found = new Map<string, Found>();
+  let seen = 0;
+  // Revisions come in their order, so the last one of a key counts.
+  for await (const { key, value } of readBucket(file, 'key')) {
+    seen += 1;
+    if (seen % ABORT_EVERY === 0) signal.throwIfAborted();
+    const revision = messageIn(value);
+    const name = textAt(revision, KEY_VALUE.key);
+    if (!name.startsWith(ROOT)) continue;
+    const read = key.length > REVISION_BYTES ? undefined : foundAt(name.slice(ROOT.length), revision);
+    if (read === undefined) found.delete(name);
+    else found.set(name, read);
+  }
+  return objectsOf([...found.values()]);
+}
+
+type Found =
+  | { readonly what: 'uid'; readonly uid: string }
+  | { readonly what: 'node'; readonly name: string; readonly address: string; readonly settings: KeptSettings }
+  | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
+  | { readonly what: 'volume'; readonly volume: Volume | undefined }
+  | { readonly what: 'pod'; readonly pod: BackupPod }
+  | { readonly what: 'workload'; readonly name: string };
+
+/** Undefined for everything that a restore does not ask for. */
+function foundAt(path: string, revision: Message): Found | undefined {
+  const slash = path.indexOf('/');
+  const [kind, name] = [path.slice(0, slash), path.slice(slash + 1)];
+  if (WORKLOADS.has(kind)) return { what: 'workload', name };
+  if (kind === 'persistentvolumes') return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
+  if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
+  if (kind === 'minions') return { what: 'node', name, address: addressIn(objectIn(revision)), settings: settingsIn(objectIn(revision)) };
+  if (path === 'namespaces/kube-system') return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
+  return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name.startsWith(recordOfNode('')))
+    ? { what: 'config-map', name, data: mapIn(objectIn(revision), CONFIG_MAP.data) }
+    : undefined;
+}
+
+/** Empty if the object is encrypted or not in this format. */
+function objectIn(revision: Message): Message {
+  const value = revision.get(KEY_VALUE.value)?.[0];
+  if (value === undefined || !value.subarray(0, OBJECT_MARK.length).equals(OBJECT_MARK)) return new Map();
+  return fieldOf(messageIn(value.subarray(OBJECT_MARK.length)), ENVELOPE.raw);
+}
+
+function fieldOf(message: Message, field: number): Message {
+  const bytes = message.get(field)?.[0];
+  return bytes === undefined ? new Map() : messageIn(bytes);
+}
+
+function podIn(name: string, pod: Message): BackupPod {
+  const owners = (fieldOf(pod, OBJECT.metadata).get(METADATA.ownerReferences) ?? []).map(messageIn);
+  return { name, node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName), hasOwner: owners.some((owner) => owner.has(OWNER.controller)) };
+}
+
+function addressIn(node: Message): string {
+  const addresses = (fieldOf(node, OBJECT.status).get(NODE_STATUS.addresses) ?? []).map(messageIn);
+  const internal = addresses.find((address) => textAt(address, NODE_ADDRESS.type) === 'InternalIP');
+  return internal === undefined ? '' : textAt(internal, NODE_ADDRESS.address);
+}
+
+function settingsIn(node: Message): KeptSettings {
+  const taints = (fieldOf(node, OBJECT.spec).get(NODE_SPEC.taints) ?? []).map(messageIn);
+  return {
+    labels: mapIn(fieldOf(node, OBJECT.metadata), METADATA.labels),
+    taints: taints.map((taint) => ({ key: textAt(taint, TAINT.key), value: textAt(taint, TAINT.value), effect: textAt(taint, TAINT.effect) })),
+  };
+}
+
+const recordOfNode = (node: string): string => `${RECORD_NAMESPACE}/${recordName(node)}`;
+
+function nodeSettingsOf(all: readonly Found[]): BackupObjects['nodeSettings'] {
+  const maps = new Map(all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data] as const] : [])));
+  const entries = all.flatMap((found) => {
+    if (found.what !== 'node') return [];
+    const { labels = '', taints = '' } = maps.get(recordOfNode(found.name)) ?? {};
+    const kept = keptOf({ ...found.settings, record: recordOf(labels, taints) });
+    return kept === undefined ? [] : [[found.name, kept] as const];
+  });
+  return new Map(entries);
+}
+
+function mapIn(message: Message, field: number): Readonly<Record<string, string>> {
+  const entries = (message.get(field) ?? []).map(messageIn);
+  return Object.fromEntries(entries.map((entry) => [textAt(entry, ENTRY.key), textAt(entry, ENTRY.value)]));
+}
+
+function objectsOf(all: readonly Found[]): BackupObjects {
+  return {
+    uid: all.find((found) => found.what === 'uid')?.uid ?? '',
+    nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
+    nodeSettings: nodeSettingsOf(all),
+    configMaps: foreignObjects(Object.fromEntries(all.flatMap((found) => (found.what === 'config-map' && CONFIG_MAPS.has(found.name) ? [[found.name, found.data]] : [])))),
+    pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
+    volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
+    workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),
+  };
+}

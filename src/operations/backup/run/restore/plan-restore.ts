@@ -1,0 +1,125 @@
+import { AppError } from '../../../../errors/app-error.ts';
+import { SHARED_PKI_FILES } from '../../../../facts/kubernetes-paths.ts';
+import type { Snapshot } from '../../../../facts/snapshot.ts';
+import { unknown } from '../../../../plan/fact.ts';
+import type { SlotId } from '../../../../plan/plan.ts';
+import type { Features } from '../../../../model/features.ts';
+import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../../../planners/planning/restoration.ts';
+import type { Restoration } from '../../../../planners/planning/restoration.ts';
+import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
+import { count } from '../../../../util/count.ts';
+import { nameRanges } from '../../../../util/name-ranges.ts';
+import { unfit } from '../read-backup.ts';
+import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
+import type { PlanContext, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
+import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
+import { fitToFile } from './fit-to-file.ts';
+import type { RunningCluster } from './judge-machines.ts';
+import { judgeMachines } from './judge-machines.ts';
+import type { OpenedBackup } from './open-backup.ts';
+import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
+import { unknownPods } from './unknown-pods.ts';
+import { judgeRestoredWorkloads } from './restored-workloads.ts';
+
+/** Name of the snapshot among the files that nodes get. */
+const SNAPSHOT_FILE = 'etcd-snapshot';
+/** More than any cluster writes in this time (etcd, "Disaster recovery"), and more for each second since the backup. */
+const LEAST_BUMP = 1_000_000_000;
+const WRITES_PER_SECOND = 2000;
+
+export interface RestoreContext extends PlanContext {
+  /** The user has named the cluster on the machines, which the backup may replace. */
+  readonly mayReplace: boolean;
+}
+
+/** Plans the cluster of the file with the contents of a backup. Throws before it looks at any machine if the backup does not fit the file. */
+export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, context: RestoreContext): Promise<PlannedCluster> {
+  const { defaults } = fitToFile(loaded, backup);
+  for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
+  const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
+  const restoration = restorationOf(backup, defaults);
+  const keptAs = `before-restore-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z`;
+  // kubewright may look twice.
+  const said = new Set<string>();
+  const onProgress = (line: string): void => void (said.has(line) || (said.add(line), context.onProgress(line)));
+  const judge = async (snapshot: Snapshot): Promise<JudgedRestoration> => {
+    const met = judgeMachines(loaded, backup, snapshot, context.dead);
+    if (met === 'begun') onProgress('an earlier run began to restore this backup. This run continues it');
+    if (typeof met === 'string') return { snapshot, restoration };
+    expectNamed(loaded, met, { ...context, onProgress });
+    const pods = await unknownPods(context.fleet, met.nodes, backup.objects, context.signal);
+    for (const [node, names] of Object.entries(pods)) onProgress(`${node} runs ${count(names.length, 'pod')} that the backup does not know: ${shown(names)}`);
+    const replaces = { keptAs, savedOn: met.savedOn, unknownPods: pods };
+    // From here on, the old cluster does not count any more.
+    return { snapshot: { ...snapshot, cluster: unknown('the backup replaces the cluster') }, restoration: { ...restoration, replaces } };
+  };
+  const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
+  const planned = await planCluster(loaded, { ...context, restoring });
+  return { ...withWorkloads(planned), ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]) };
+}
+
+/** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */
+function expectNamed({ cluster }: LoadedCluster, { nodes, outside }: RunningCluster, { mayReplace, purpose, onProgress }: RestoreContext): void {
+  const { name } = cluster.wide;
+  const flag = `--allow replace=${name}`;
+  if (purpose.kind === 'run' && !mayReplace)
+    throw new AppError(
+      'refused',
+      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it; nothing was changed`,
+      {
+        details: ['All pods there end. Everything that was written since the backup is lost for the new cluster, and stays only in copies on the machines'],
+        hint: `to continue, add ${flag}`,
+      },
+    );
+  onProgress(`cluster ${name} on ${nameRanges(nodes)} stops, and the backup replaces it${mayReplace ? '' : `; restore needs ${flag}`}`);
+  if (outside.length > 0)
+    onProgress(
+      `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
+    );
+}
+
+const SHOWN = 20;
+
+/** What the restored cluster will not have, although the backup has it. */
+function lossesOf({ objects }: OpenedBackup): readonly string[] {
+  const lost = objects.pods.filter(({ node, hasOwner }) => node !== '' && !hasOwner).map(({ name }) => name);
+  return lost.length === 0 ? [] : [`pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`];
+}
+
+/** Only nodes of the same name get their labels and taints back. */
+function lostSettings({ cluster }: LoadedCluster, { objects }: OpenedBackup): readonly string[] {
+  const gone = [...objects.nodeSettings].filter(([name]) => !cluster.nodes.some((node) => node.name === name));
+  const keys = [...new Set(gone.flatMap(([, { labels, taints }]) => [...Object.keys(labels), ...taints.map(({ key }) => key)]))];
+  return gone.length === 0 ? [] : [`the file has no node ${nameRanges(gone.map(([name]) => name))}, so these labels and taints of the backup do not come back: ${shown(keys)}`];
+}
+
+const shown = (names: readonly string[]): string => `${names.slice(0, SHOWN).join(', ')}${names.length > SHOWN ? ` and ${names.length - SHOWN} more` : ''}`;
+
+function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup, defaults: Features): Restoration {
+  const { sha256, sizeBytes } = snapshot;
+  const ageSeconds = Math.max(0, Math.ceil((Date.now() - Date.parse(manifest.time)) / 1000));
+  return {
+    backup: id,
+    blob: { artifact: SNAPSHOT_FILE, sha256, sizeBytes },
+    sizeBytes: snapshotBytes,
+    bumpRevisions: LEAST_BUMP + ageSeconds * WRITES_PER_SECOND,
+    waitingPods: objects.pods.flatMap(({ name, node }) => (node === '' ? [name] : [])),
+    nodeSettings: objects.nodeSettings,
+    keyFiles: SHARED_PKI_FILES,
+    defaults,
+  };
+}
+
+function secretsOf({ path, manifest, files, snapshot }: OpenedBackup, defaults: Features): ReadonlyMap<SlotId, Uint8Array> {
+  const fileAt = (name: string | undefined): Buffer => {
+    const bytes = name === undefined ? undefined : files.get(name);
+    if (bytes === undefined) throw unfit(path, `it lacks ${name ?? 'the keys that encrypt Secrets'}`);
+    return bytes;
+  };
+  const encryption = manifest.files.find(({ source }) => source === ENCRYPTION_CONFIG)?.path;
+  return new Map<SlotId, Uint8Array>([
+    [SNAPSHOT_KEY.slot, Buffer.from(snapshot.passphrase)],
+    ...SHARED_PKI_FILES.map((file) => [backupKeySlot(file).slot, fileAt(`pki/${file}`)] as const),
+    ...(defaults.has('encrypted-secrets') ? [[BACKUP_ENCRYPTION.slot, fileAt(encryption)] as const] : []),
+  ]);
+}

@@ -1,0 +1,64 @@
+import { AppError } from '../../../../errors/app-error.ts';
+import type { LoadOptions } from '../../../../spec/load-cluster.ts';
+import type { VariableFiles } from '../ansible/host-variables.ts';
+import { readHostVariables } from '../ansible/host-variables.ts';
+import type { Inventory } from '../ansible/inventory.ts';
+import { differencesOf } from './differences.ts';
+import { draftCluster } from './draft-cluster.ts';
+import { draftComponents } from './draft-components.ts';
+import { draftPresets } from './draft-presets.ts';
+import { draftNodes, isControlPlane } from './draft-nodes.ts';
+import { draftDualStack, draftKubeProxy } from './draft-services.ts';
+import { draftSsh } from './draft-ssh.ts';
+import { Draft } from './draft.ts';
+import type { LeftOut } from './left-out.ts';
+import { leftOutOf } from './left-out.ts';
+import { Machine } from './machine.ts';
+import type { WrittenDraft } from './write-draft.ts';
+import { writeDraft } from './write-draft.ts';
+import { draftSystem } from './draft-system.ts';
+
+export interface Imported extends WrittenDraft {
+  readonly nodeCount: number;
+  /** Skipped input, and differences between the cluster and the file, one line each. */
+  readonly notes: readonly string[];
+  readonly leftOut: readonly LeftOut[];
+}
+
+interface ConvertOptions extends LoadOptions {
+  /** The inventory as the user named it. */
+  readonly path: string;
+  /** Absolute path of its folder. */
+  readonly folder: string;
+}
+
+/** Makes a cluster file from an inventory that has Kubespray's groups. Throws `inventory-invalid`. */
+export function convertInventory(inventory: Inventory, files: VariableFiles, { path, folder, ...loadOptions }: ConvertOptions): Imported {
+  const draft = new Draft();
+  const dictionariesOf = readHostVariables(inventory, files);
+  const machines = [...inventory.hosts.values()].map(
+    (host) => new Machine({ host, groups: new Set(inventory.groupsOf(host).map(({ name }) => name)), dictionaries: dictionariesOf(host), folder, used: draft.used }),
+  );
+  const nodes = [...machines.filter(isControlPlane), ...machines.filter((machine) => machine.groups.has('k8s_cluster') && !isControlPlane(machine))];
+  const first = machines.find(isControlPlane);
+  if (first === undefined)
+    throw new AppError('inventory-invalid', `${path} has no host in the group kube_control_plane`, { hint: 'name the inventory that you give to Kubespray with -i' });
+  const etcd = machines.find(({ groups }) => groups.has('etcd')) ?? first;
+  const bastion = machines.find(({ name, groups }) => name === 'bastion' || groups.has('bastion'));
+  draftCluster(draft, first);
+  draftNodes(draft, nodes);
+  draftSsh(draft, nodes, bastion);
+  draftComponents(draft, nodes, first, etcd);
+  draftKubeProxy(draft, first);
+  draftDualStack(draft, nodes, first);
+  draftPresets(draft, first);
+  draftSystem(draft, nodes, first);
+  const written = writeDraft(draft, loadOptions);
+  const effective = new Set([...nodes.flatMap((node) => node.effective()), ...etcd.effective().filter(({ name }) => name.startsWith('etcd_'))]);
+  return {
+    ...written,
+    nodeCount: nodes.length,
+    notes: [...inventory.notes, ...differencesOf(machines, first), ...draft.notes],
+    leftOut: leftOutOf(draft, inventory.definitions, effective),
+  };
+}

@@ -1,0 +1,106 @@
+import { isClusterName } from '../../../../spec/value-forms.ts';
+import { plainVersion } from '../../../../util/plain-version.ts';
+import type { Dictionary } from '../ansible/variable.ts';
+import { isDictionary, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { draftDns } from './draft-dns.ts';
+import type { Draft } from './draft.ts';
+import { withText } from './draft.ts';
+import type { Found, Machine } from './machine.ts';
+import { draftFiles } from './draft-files.ts';
+
+const NETWORK = ['spec', 'network'];
+const ONLY_URLS = 'kubewright takes only the URLs of mirrors from it';
+
+/** Writes the settings that exist once in a cluster. They come from the variables of one control plane. */
+export function draftCluster(draft: Draft, first: Machine): void {
+  draftName(draft, first);
+  const version = first.take('kube_version');
+  const versionPath = ['spec', 'kubernetes', 'version'];
+  if (version === undefined) draft.ask(versionPath, 'The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it');
+  else draft.set(versionPath, withText(version, plainVersion), 'needed');
+  draftNetwork(draft, first);
+  draftDns(draft, first);
+  draftEndpoint(draft, first);
+  draftFiles(draft, first);
+  draftProxy(draft, first);
+  for (const registry of draft.itemsOf(first.take('containerd_registries_mirrors'))) draftMirrors(draft, registry);
+  const metrics = first.take('metrics_server_enabled');
+  draft.set(['spec', 'addons', 'metricsServer', 'enabled'], metrics && withText(metrics, isTrue));
+}
+
+function draftName(draft: Draft, first: Machine): void {
+  const path = ['metadata', 'name'];
+  const name = withText(first.take('cluster_name') ?? { value: 'cluster.local' }, (text) => text.toLowerCase().replaceAll(/[._]/g, '-'));
+  draft.set(path, name, 'needed');
+  if (isClusterName(textOf(name.value) ?? '')) draft.comments.push({ path, text: 'From cluster_name. You may choose another name, but it cannot change later.' });
+}
+
+function draftNetwork(draft: Draft, first: Machine): void {
+  const path = [...NETWORK, 'plugin'];
+  const plugin = first.take('kube_network_plugin') ?? { value: 'none' };
+  const name = textOf(plugin.value) ?? '';
+  draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' }, 'needed');
+  if (/^(weave|canal|kube-ovn|kube-router|macvlan)$/.test(name))
+    draft.comments.push({ path, text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.` });
+  draft.set([...NETWORK, 'podCIDR'], first.take('kube_pods_subnet'), 'needed');
+  draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
+}
+
+/** The addresses for people. Nodes use their own proxies, whatever they used before. */
+function draftEndpoint(draft: Draft, first: Machine): void {
+  const balancer = new Map(draft.entriesOf(first.take('loadbalancer_apiserver')));
+  const virtual = isTrue(first.peek('kube_vip_enabled')) ? first.take('kube_vip_address') : undefined;
+  if (virtual !== undefined) first.take('kube_vip_enabled');
+  draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
+  const address = virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
+  const name = first.take('apiserver_loadbalancer_domain_name');
+  draftExternal(draft, name ?? address, balancer.get('port'));
+  draftCertSans(draft, [...(name === undefined || address === undefined ? [] : [address]), ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys'))]);
+}
+
+function draftExternal(draft: Draft, host: Found | undefined, givenPort: Found | undefined): void {
+  if (host === undefined) return;
+  if (isUnknown(givenPort?.value)) {
+    draft.leave(givenPort, givenPort.value.unknown);
+    return draft.leave(host, 'the port of the load balancer is unknown');
+  }
+  const port = textOf(givenPort?.value) ?? '6443';
+  draft.set(
+    ['spec', 'endpoint', 'external'],
+    withText(host, (text) => (port === '6443' ? text : `${text}:${port}`)),
+  );
+}
+
+function draftCertSans(draft: Draft, names: readonly Found[]): void {
+  const seen = new Set<Found['value']>();
+  for (const name of names) {
+    if (!seen.has(name.value)) draft.set(['spec', 'controlPlane', 'certSANs'], name, 'item');
+    seen.add(name.value);
+  }
+}
+
+function draftProxy(draft: Draft, first: Machine): void {
+  const before = draft.settings.length;
+  draft.set(['spec', 'proxy', 'httpProxy'], first.take('http_proxy'));
+  draft.set(['spec', 'proxy', 'httpsProxy'], first.take('https_proxy'));
+  if (draft.settings.length === before) return;
+  const direct = first.take('no_proxy', 'additional_no_proxy');
+  const hosts = direct && withText(direct, (text) => text.split(/[\s,]+/).filter((host) => host !== ''));
+  for (const host of draft.itemsOf(hosts)) draft.set(['spec', 'proxy', 'noProxy'], host, 'item');
+}
+
+function draftMirrors(draft: Draft, registry: Found): void {
+  const entries = dictionaryOf(registry);
+  const prefix = textOf(entries.get('prefix')?.value);
+  if (prefix === undefined) return draft.leave(registry, 'it has no readable prefix');
+  if (entries.has('server')) draft.leave(registry, ONLY_URLS);
+  for (const mirror of draft.itemsOf({ ...registry, value: entries.get('mirrors')?.value ?? [] })) {
+    const options = dictionaryOf(mirror);
+    draft.set(['spec', 'registries', prefix, 'mirrors'], { ...mirror, value: options.get('host')?.value ?? mirror.value }, 'item');
+    if ([...options].some(([key, { value }]) => !['host', 'capabilities'].includes(key) && value !== false)) draft.leave(mirror, ONLY_URLS);
+  }
+}
+
+function dictionaryOf({ value }: Found): Dictionary {
+  return isDictionary(value) ? value : new Map();
+}

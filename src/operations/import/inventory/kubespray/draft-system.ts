@@ -1,0 +1,93 @@
+import type { DocumentPath } from '../../../../spec/document-path.ts';
+import type { Value } from '../ansible/variable.ts';
+import { textOf } from '../ansible/variable.ts';
+import type { Draft, Setting } from './draft.ts';
+import { withText } from './draft.ts';
+import type { Found, Machine } from './machine.ts';
+
+/** Writes kernel settings and the settings of containerd. A value that differs between nodes goes below each node. */
+export function draftSystem(draft: Draft, nodes: readonly Machine[], first: Machine): void {
+  const prefix = first.take('kube_network_node_prefix');
+  draft.set(['spec', 'network', 'nodePodPrefix'], prefix && withText(prefix, Number));
+  draft.spread(
+    ['spec'],
+    nodes.map((node, index) => [
+      ['spec', 'nodes', index],
+      [...sysctlsOf(draft, node), ...runtimesOf(draft, node), ...containerdOf(draft, node), ...kubeletFolderOf(draft, node)],
+    ]),
+  );
+}
+
+const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] => (found === undefined ? [] : [{ path, found }]);
+
+/** Items of a list that have a `name`, with their other keys. */
+function namedItems(draft: Draft, list: Found | undefined): readonly (readonly [name: string, fields: ReadonlyMap<string, Found>])[] {
+  return draft.itemsOf(list).flatMap((item) => {
+    const fields = new Map(draft.entriesOf(item));
+    const name = textOf(fields.get('name')?.value);
+    if (name === undefined && fields.size > 0) draft.leave(item, 'it has no readable name');
+    return name === undefined ? [] : [[name, fields] as const];
+  });
+}
+
+function sysctlsOf(draft: Draft, node: Machine): readonly Setting[] {
+  return namedItems(draft, node.take('additional_sysctl')).flatMap(([name, fields]) => {
+    const value = fields.get('value');
+    return settingAt(['os', 'sysctls', name], value && { ...value, part: name });
+  });
+}
+
+/** Kubespray's template writes these two texts without quotes. */
+const asOption = (text: string): Value => (text === 'true' || text === 'false' ? text === 'true' : text);
+
+function runtimesOf(draft: Draft, node: Machine): readonly Setting[] {
+  return namedItems(draft, node.take('containerd_additional_runtimes')).flatMap(([name, fields]) => {
+    const path = ['containerd', 'runtimes', name];
+    for (const [key, found] of fields)
+      if (!['name', 'type', 'options'].includes(key) && found.value !== '') draft.leave(found, 'write further fields of a runtime in spec.containerd.config');
+    const options = draft.entriesOf(fields.get('options')).filter(([, { value }]) => value !== '');
+    return [
+      ...settingAt([...path, 'type'], fields.get('type')),
+      ...options.flatMap(([key, found]) => settingAt([...path, 'options', key], typeof found.value === 'string' ? withText(found, asOption) : found)),
+    ];
+  });
+}
+
+/** Settings of the plugin io.containerd.cri.v1.runtime, by their variable. */
+const OF_RUNTIME_PLUGIN: Readonly<Record<string, string>> = {
+  containerd_enable_unprivileged_ports: 'enable_unprivileged_ports',
+  containerd_enable_unprivileged_icmp: 'enable_unprivileged_icmp',
+  containerd_enable_selinux: 'enable_selinux',
+  containerd_disable_apparmor: 'disable_apparmor',
+  containerd_max_container_log_line_size: 'max_container_log_line_size',
+  enable_cdi: 'enable_cdi',
+};
+
+/** In an INI inventory, numbers and booleans are texts. */
+const asSetting = (text: string): Value => (/^-?\d+$/.test(text) ? Number(text) : /^(true|false)$/i.test(text) ? asOption(text.toLowerCase()) : text);
+
+function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
+  const named = Object.entries(OF_RUNTIME_PLUGIN).map(([variable, key]) => [key, node.take(variable)] as const);
+  const fields = [...new Map([...named, ...draft.entriesOf(node.take('containerd_extra_runtime_args'))])].flatMap(([key, found]) => {
+    if (found === undefined) return [];
+    const value = typeof found.value === 'string' ? asSetting(found.value) : found.value;
+    if (typeof value !== 'object') return [{ found, text: `${JSON.stringify(key)} = ${JSON.stringify(value)}` }];
+    draft.leave(found, 'it is not a single value');
+    return [];
+  });
+  // Every value of an imported file has one line.
+  const config = fields[0] && { ...fields[0].found, value: `plugins."io.containerd.cri.v1.runtime" = { ${fields.map(({ text }) => text).join(', ')} }` };
+  return [
+    ...settingAt(['containerd', 'dataDir'], node.take('containerd_storage_dir')),
+    ...settingAt(['containerd', 'defaultRuntime'], node.take('containerd_default_runtime')),
+    ...settingAt(['containerd', 'config'], config),
+  ];
+}
+
+function kubeletFolderOf(draft: Draft, node: Machine): readonly Setting[] {
+  return draft.itemsOf(node.take('kubelet_custom_flags')).flatMap((flag) => {
+    const [, folder] = /^--root-dir[= ](\S+?)\/?$/.exec(textOf(flag.value) ?? '') ?? [];
+    if (folder === undefined) draft.leave(flag, 'kubewright takes only --root-dir from it. Write other flags as fields of spec.kubelet.config');
+    return settingAt(['kubelet', 'dataDir'], folder === undefined ? undefined : { ...flag, value: folder });
+  });
+}

@@ -1,0 +1,112 @@
+import type { DocumentPath } from '../../../../spec/document-path.ts';
+import { formatPath } from '../../../../spec/document-path.ts';
+import { secretIn } from '../../../../spec/shown-value.ts';
+import { HIDDEN_CHARACTER } from '../../../../util/hidden-characters.ts';
+import { isSecretField, isSecretName } from '../ansible/resolve-references.ts';
+import type { Value, Variable } from '../ansible/variable.ts';
+import { isDictionary, isList, isUnknown, textOf } from '../ansible/variable.ts';
+import type { Found } from './machine.ts';
+
+const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
+
+/** One value of the cluster file. */
+export interface Setting {
+  readonly path: DocumentPath;
+  readonly found: Found;
+  /** `item`: the path is that of its list. `needed`: without a value, the file would mean something else, so the user must fill it in. */
+  readonly kind?: 'item' | 'needed';
+}
+
+export interface Comment {
+  readonly path: DocumentPath;
+  readonly text: string;
+  readonly isTodo?: boolean;
+}
+
+/** A cluster file before its check, and the fate of the variables. */
+export class Draft {
+  readonly settings: Setting[] = [];
+  readonly comments: Comment[] = [];
+  /** Differences that users must know, one line each. */
+  readonly notes: string[] = [];
+  readonly used = new Set<Variable>();
+  readonly left: { readonly variable: Variable; readonly part: string | undefined; readonly why: string }[] = [];
+
+  set(path: DocumentPath, found: Found | undefined, kind?: Setting['kind']): void {
+    if (found === undefined) return;
+    const why = path.map((key) => whyUnwritable(key)).find((reason) => reason !== undefined) ?? whyUnwritable(found.value);
+    if (why === undefined) return void this.settings.push({ path, found, ...(kind !== undefined && { kind }) });
+    this.leave(found, why);
+    if (kind === 'needed') this.ask(path, `${found.variable?.name ?? 'Its variable'} was left out, because ${why}`);
+  }
+
+  /** Writes a key without a value, so that no command accepts the file until the user fills it in. */
+  ask(path: DocumentPath, why: string): void {
+    this.settings.push({ path, found: { value: null }, kind: 'needed' });
+    this.comments.push({ path, text: `fill in ${String(path.at(-1))}. ${why}`, isTodo: true });
+  }
+
+  leave({ variable, part }: Found, why: string): void {
+    if (variable !== undefined) this.left.push({ variable, part, why });
+  }
+
+  /** The items of a list. Any other value is left out. */
+  itemsOf(found: Found | undefined): readonly Found[] {
+    if (found === undefined) return [];
+    if (isList(found.value)) return found.value.map((value, index) => ({ ...found, value, part: found.part ?? `item ${index + 1}` }));
+    this.leave(found, isUnknown(found.value) ? found.value.unknown : 'it is not a list');
+    return [];
+  }
+
+  /** The entries of a map, without those that may be secrets. Any other value is left out. */
+  entriesOf(found: Found | undefined): readonly (readonly [key: string, found: Found])[] {
+    if (found === undefined) return [];
+    if (!isDictionary(found.value)) {
+      this.leave(found, isUnknown(found.value) ? found.value.unknown : 'it is not a map');
+      return [];
+    }
+    return [...found.value].flatMap(([key, { value }]) => {
+      const entry = { ...found, value, part: key };
+      if (!isSecretName(key) || typeof value === 'boolean') return [[key, entry] as const];
+      this.leave(entry, 'it may be a secret');
+      return [];
+    });
+  }
+
+  /** Writes settings that all nodes have in common once, below `shared`, and the others below each node. */
+  spread(shared: DocumentPath, nodes: readonly (readonly [path: DocumentPath, settings: readonly Setting[]])[]): void {
+    const keyOf = ({ path, found }: Setting): string => `${formatPath(path)} ${JSON.stringify(plainOf(found.value))}`;
+    const keys = nodes.map(([, settings]) => new Set(settings.map(keyOf)));
+    const common = new Set([...(keys[0] ?? [])].filter((key) => keys.every((ofNode) => ofNode.has(key))));
+    const written = new Set<string>();
+    for (const [node, settings] of nodes) {
+      for (const setting of settings) {
+        const key = keyOf(setting);
+        if (!written.has(key)) this.set([...(common.has(key) ? shared : node), ...setting.path], setting.found, setting.kind);
+        if (common.has(key)) written.add(key);
+      }
+    }
+  }
+}
+
+/** The same variable with its text changed. Other values stay as they are. */
+export function withText(found: Found, change: (text: string) => Value = (text) => text): Found {
+  const text = textOf(found.value);
+  return text === undefined ? found : { ...found, value: change(text) };
+}
+
+export function plainOf(value: Value): unknown {
+  if (isList(value)) return value.map(plainOf);
+  return isDictionary(value) ? Object.fromEntries([...value].map(([key, entry]) => [key, plainOf(entry.value)])) : value;
+}
+
+export function whyUnwritable(value: Value): string | undefined {
+  if (isUnknown(value)) return value.unknown;
+  if (isList(value)) return value.map(whyUnwritable).find((why) => why !== undefined);
+  if (isDictionary(value) && [...value].some(([key, entry]) => isSecretField(key) && typeof entry.value === 'string')) return 'a part of it may be a secret';
+  if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));
+  if (typeof value !== 'string') return undefined;
+  const secret = secretIn(value);
+  if (secret !== undefined) return `it contains ${secret}`;
+  return UNWRITABLE.test(value) ? 'it contains characters that a cluster file does not allow' : undefined;
+}

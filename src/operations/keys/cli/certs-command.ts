@@ -1,0 +1,129 @@
+import { buildRouteMap } from '@stricli/core';
+import { buildCommand } from '../../../cli/help/build-command.ts';
+import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import type { RenewFlags } from './certs-renew.ts';
+import type { RotateCaFlags } from './certs-rotate-ca.ts';
+import type { RotateSaKeyFlags } from './certs-rotate-sa-key.ts';
+import type { CertsFlags } from './certs.ts';
+import type { CliContext } from '../../../cli/context.ts';
+import { describeCommand } from '../../../cli/help/describe.ts';
+import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import { parseConsent } from '../../../app/consents/consent-words.ts';
+import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+
+/** A flag without a value. */
+const wish = (brief: string) => ({ kind: 'boolean', optional: true, withNegated: false, brief }) as const;
+
+const list = buildCommand<CertsFlags, []>({
+  loader: async () => (await import('./certs.ts')).certs,
+  parameters: { flags: { ...fileFlag, ...sudoFlags, ...commonFlags }, aliases: fileAliases },
+  docs: describeCommand({
+    brief: 'list the certificates of every node',
+    text: [
+      'Lists every certificate of every node with its file, the days left and its expiry date. The first to expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
+      'It reads only the files on the nodes, so it also works after everything has expired. It changes nothing. If it could not see a node, it reports that and exits with 4.',
+      'kubewright apply renews the certificates of control planes that expire within 60 days, or within spec.controlPlane.certificateRenewalDays. kubewright certs renew renews them at once. Kubelets renew their own.',
+    ].join('\n'),
+    examples: ['kubewright certs', "kubewright certs -o json | jq '.certificates[] | select(.daysLeft < 30)'"],
+  }),
+});
+
+const renew = buildCommand<RenewFlags, []>({
+  loader: async () => (await import('./certs-renew.ts')).renewCertificates,
+  parameters: {
+    flags: {
+      ...fileFlag,
+      ...sudoFlags,
+      ...commonFlags,
+      dryRun: wish('only show the plan'),
+      ...takeOverFlag,
+      ...statsFlag,
+      ...verifyFlag,
+      yes: wish('do not ask before changing nodes'),
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'renew the certificates now, also after they have expired',
+    text: [
+      'Renews the certificates of all control planes, one after another, behind the quorum check. It restarts the components that use them, and checks which certificates the ports show.',
+      'It also works after everything has expired and no API server answers. Then it uses only SSH and the files on the nodes, and gives new certificates to kubelets whose own have expired.',
+      'Kubelets with a valid certificate renew it themselves. CAs stay as they are. If the command is interrupted, run it again.',
+    ].join('\n'),
+    examples: ['kubewright certs renew --dry-run', 'kubewright certs renew', 'kubewright certs renew -f prod.yaml --yes'],
+  }),
+});
+
+/** With `--yes`, the user must also name the cluster. */
+const namedClusterFlags = (code: string, gets: string) =>
+  ({
+    allow: {
+      kind: 'parsed',
+      parse: parseConsent,
+      proposeCompletions: () => [`${code}=`],
+      optional: true,
+      variadic: ',',
+      placeholder: `${code}=CLUSTER`,
+      brief: `the cluster that gets ${gets}, for runs without a question`,
+    },
+    yes: wish(`do not ask; also needs --allow ${code}=CLUSTER`),
+  }) as const;
+
+const rotate = buildCommand<RotateCaFlags, []>({
+  loader: async () => (await import('./certs-rotate-ca.ts')).rotateCa,
+  parameters: {
+    flags: {
+      ...carryOutFlags,
+      prepare: wish('only let all nodes trust the new CAs, so that people can get new kubeconfigs before the old ones end'),
+      ...namedClusterFlags('rotate-ca', 'new CAs'),
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'replace the CAs of a running cluster',
+    text: [
+      'Makes new CAs for the cluster, for etcd and for the front proxy, and issues all certificates again, also those of kubelets. kubewright certs rotate-sa-key replaces the key for service account tokens.',
+      'The cluster keeps working. First every node trusts the old and the new CAs, then all certificates change, and then the old CAs are removed. Each round starts when all nodes have passed the one before. It takes about 10 minutes for three control planes.',
+      'Workloads whose service accounts have permissions in the API restart, one pod after another. Kubeconfigs of people stop working. To replace them first, run the command with --prepare. New kubeconfigs then work before and after the rest.',
+      'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
+    ].join('\n'),
+    examples: ['kubewright certs rotate-ca --dry-run', 'kubewright certs rotate-ca --prepare', 'kubewright certs rotate-ca -f prod.yaml --yes --allow rotate-ca=prod'],
+  }),
+});
+
+const rotateSa = buildCommand<RotateSaKeyFlags, []>({
+  loader: async () => (await import('./certs-rotate-sa-key.ts')).rotateSaKey,
+  parameters: {
+    flags: {
+      ...carryOutFlags,
+      prepare: wish('only let API servers accept the new key, so that programs outside of the cluster can learn it first'),
+      keepOld: wish('stop while old tokens still work, so that people can replace theirs'),
+      ...namedClusterFlags('rotate-sa-key', 'a new key'),
+    },
+    aliases: { ...fileAliases, y: 'yes' },
+  },
+  docs: describeCommand({
+    brief: 'replace the key that signs service account tokens',
+    text: [
+      'Makes a new key for the tokens with which pods log in to the API, and gives all pods new tokens. Pods keep running.',
+      'First every API server accepts the new key too, then all of them sign with it, and then the old key is removed. Each round starts when all API servers have passed the one before. It takes about 12 minutes for three control planes. Five of them are for programs that read their token only from time to time.',
+      'Tokens that people made stop working, and so do copies of tokens in Secrets. To replace them first, run the command with --keep-old, and later without it.',
+      'All nodes must be reachable. If the command is interrupted, run it again: it continues.',
+    ].join('\n'),
+    examples: [
+      'kubewright certs rotate-sa-key --dry-run',
+      'kubewright certs rotate-sa-key --keep-old',
+      'kubewright certs rotate-sa-key -f prod.yaml --yes --allow rotate-sa-key=prod',
+    ],
+  }),
+});
+
+export const certsCommands = buildRouteMap<string, CliContext>({
+  routes: { list, renew, 'rotate-ca': rotate, 'rotate-sa-key': rotateSa },
+  defaultCommand: 'list',
+  docs: describeCommand({
+    brief: 'list and renew the certificates of every node, and replace the CAs and the service account key',
+    text: 'Lists the certificates of every node, renews them, and replaces the CAs and the key for service account tokens. kubewright certs is short for kubewright certs list.',
+    examples: ['kubewright certs', 'kubewright certs renew', 'kubewright certs rotate-ca', 'kubewright certs rotate-sa-key'],
+  }),
+});

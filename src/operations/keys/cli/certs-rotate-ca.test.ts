@@ -1,0 +1,68 @@
+import { describe, expect, it } from 'vitest';
+import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
+import type { PlannedCaRotation } from '../run/plan-cluster-ca-rotation.ts';
+import { planJson } from '../../../contract/plan.ts';
+import { runOnBench } from '../../../cli/testing/cli-bench.ts';
+import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
+import type { Verbs } from '../../../app/verbs.ts';
+
+const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
+
+function worldWith(): { readonly verbs: Partial<Verbs>; readonly calls: readonly string[]; readonly prepares: boolean[] } {
+  const { verbs, calls } = plannedWorld({ steps: twoSteps });
+  const prepares: boolean[] = [];
+  const planned = {
+    json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} }),
+    refused: [],
+    unmanaged: ['shop/Pod/alone'],
+    copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '' }],
+    snapshot: { cluster: { state: 'unknown' } },
+  } as unknown as PlannedCaRotation;
+  const rotateCa: Verbs['rotateCa'] = async () => ({
+    planClusterCaRotation: async (_loaded, { onlyPrepares }) => {
+      prepares.push(onlyPrepares);
+      return planned;
+    },
+  });
+  return { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateCa }, calls, prepares };
+}
+
+const run = ({ verbs }: ReturnType<typeof worldWith>, ...words: readonly string[]) => runOnBench(['certs', 'rotate-ca', ...words], { verbs });
+
+describe('certs rotate-ca', () => {
+  it('needs the name of the cluster if nobody is asked, and says how', async () => {
+    const world = worldWith();
+    for (const [words, message] of [
+      [['--yes'], '--yes alone does not allow a replacement of the CAs of cluster demo'],
+      [['--yes', '--allow', 'rotate-ca=other'], 'accepts only --allow rotate-ca=demo'],
+    ] as const) {
+      const { exitCode, stderr } = await run(world, ...words);
+      expect({ exitCode, calls: world.calls.includes('apply') }).toEqual({ exitCode: 2, calls: false });
+      expect(stderr).toContain(message);
+      expect(stderr).toContain('kubewright certs rotate-ca --yes --allow rotate-ca=demo');
+    }
+  });
+
+  it('says before the run which pods and kubeconfigs it leaves to others, and how to get a new one afterwards', async () => {
+    const world = worldWith();
+    const { exitCode, stdout, stderr } = await run(world, '--yes', '--allow', 'rotate-ca=demo', '-f', 'prod.yaml');
+    expect({ exitCode, prepares: world.prepares }).toEqual({ exitCode: 0, prepares: [false] });
+    expect(stderr).toContain('restart them after the run: shop/Pod/alone');
+    expect(stderr).toContain('cp-1: /root/.kube/config is a copy of an older kubeconfig');
+    expect(stdout).toContain('older kubeconfigs no longer work. Get a new one: kubewright kubeconfig -f prod.yaml --merge');
+  });
+
+  it('with --prepare names the two next steps', async () => {
+    const world = worldWith();
+    const { stdout } = await run(world, '--prepare', '--yes', '--allow', 'rotate-ca=demo');
+    expect(world.prepares).toEqual([true]);
+    expect(stdout).toContain('then replace the CAs: kubewright certs rotate-ca\n');
+  });
+
+  it('with --dry-run only shows the plan', async () => {
+    const world = worldWith();
+    const { exitCode, stdout } = await run(world, '--dry-run');
+    expect({ exitCode, applied: world.calls.includes('apply') }).toEqual({ exitCode: 0, applied: false });
+    expect(stdout).toContain('prepare the machine');
+  });
+});

@@ -1,0 +1,48 @@
+import type { CertificateJson, CertificateListJson } from '../../../contract/certificate-list.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
+import { unknownBlock } from '../../../render/findings.ts';
+import type { Paint } from '../../../render/paint.ts';
+import { renderTable } from '../../../render/table.ts';
+
+/** As `verify` reports them. */
+const SOON_DAYS = 30;
+const DATE_LENGTH = '2026-01-31'.length;
+
+/** The certificates of a cluster for people. Ends with a newline. */
+export function renderCertificates({ certificates, missing, unknown }: CertificateListJson, paint: Paint): string {
+  const tableOf = (cutsPaths: boolean): string =>
+    renderTable(
+      ['node', 'file', 'days', 'expires'],
+      certificates.map((each) => rowOf(each, cutsPaths, paint)),
+      paint,
+    );
+  const none = unknown.length === 0 ? 'no certificates\n' : '';
+  const table = certificates.length === 0 ? none : tableOf(isTooWide(certificates, paint));
+  const blocks = [table, missingLines(certificates, missing), ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`)];
+  return blocks.filter((block) => block !== '').join('\n');
+}
+
+function rowOf({ node, path, daysLeft, notAfter }: CertificateJson, cutsPaths: boolean, paint: Paint): readonly string[] {
+  return [node, cutsPaths ? path.replace(/\/(?=[^/]+$)/, '/ ') : path, daysOf(daysLeft, paint), notAfter.slice(0, DATE_LENGTH)];
+}
+
+function daysOf(daysLeft: number, paint: Paint): string {
+  if (daysLeft < 0) return paint.red('EXPIRED');
+  return daysLeft < SOON_DAYS ? paint.yellow(String(daysLeft)) : String(daysLeft);
+}
+
+/** Whether long names of nodes leave too little space for the paths on this terminal. The file names are then on a line of their own. */
+function isTooWide(certificates: readonly CertificateJson[], { columns = Number.POSITIVE_INFINITY }: Paint): boolean {
+  const longest = (of: (each: CertificateJson) => string): number => Math.max(...certificates.map((each) => of(each).length));
+  return longest(({ node }) => node) + longest(({ path }) => path) + 'EXPIRED'.length + DATE_LENGTH + 3 * '  '.length > columns;
+}
+
+function missingLines(certificates: readonly CertificateJson[], missing: CertificateListJson['missing']): string {
+  const named = new Set(certificates.map(({ node }) => node));
+  const bare = [...new Set(missing.map(({ node }) => node))].filter((node) => !named.has(node));
+  const lines = [
+    ...(bare.length === 0 ? [] : [`not a node yet, without certificates: ${nameRanges(bare)}`]),
+    ...missing.filter(({ node }) => named.has(node)).map(({ node, path }) => `${node}: no readable certificate in ${path}`),
+  ];
+  return lines.map((line) => `${line}\n`).join('');
+}

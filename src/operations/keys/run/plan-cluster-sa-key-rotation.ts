@@ -1,0 +1,40 @@
+import type { ApiClients } from '../../../facts/api-clients.ts';
+import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets } from '../facts/token-secrets.ts';
+import type { TokenSecret } from '../facts/token-secrets.ts';
+import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
+import { planSaKeyRotation, saKeyRotationLook } from '../plan/plan-sa-key-rotation.ts';
+import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
+import type { SettleContext } from '../../../app/look/observe-settled.ts';
+import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { lookAtWholeCluster, refuseObstacle, wholeClusterPlan } from '../../../app/plans/whole-cluster-plan.ts';
+
+export interface SaKeyRotationContext extends SettleContext {
+  /** The round after which the run ends. */
+  readonly until: SaKeyGoal;
+}
+
+export interface PlannedSaKeyRotation extends RunnablePlan {
+  /** Pods that may never read a new token, and that kubewright cannot restart. */
+  readonly unmanaged: ApiClients['others'];
+  /** Their tokens change. Copies of the old ones stop working. */
+  readonly secrets: readonly TokenSecret[];
+}
+
+/**
+ * Looks at all nodes and plans a new key for service account tokens. Changes nothing. Throws `host-unreachable` if a node is unreachable, because its pods would keep old tokens.
+ * Throws `refused` if the cluster is not complete, or if it does not use the files of kubeadm.
+ */
+export async function planClusterSaKeyRotation(loaded: LoadedCluster, context: SaKeyRotationContext): Promise<PlannedSaKeyRotation> {
+  const { cluster, desired } = loaded;
+  const seen = await lookAtWholeCluster(cluster, saKeyRotationLook, context, { deed: 'replace the key for service account tokens', needed: 'new tokens for its pods' });
+  const { snapshot, clients, ask } = seen;
+  const answer = planSaKeyRotation({ cluster, desired, snapshot, apiClients: clients.workloads, until: context.until });
+  if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
+  const { plan, isBegun, restartsClients } = answer;
+  if (isBegun) context.onProgress('an earlier run started to replace the key. This run continues');
+  return {
+    ...(await wholeClusterPlan(loaded, seen, plan, context)),
+    unmanaged: restartsClients ? clients.others : [],
+    secrets: parseTokenSecrets(await ask(TOKEN_SECRETS_SCRIPT)),
+  };
+}

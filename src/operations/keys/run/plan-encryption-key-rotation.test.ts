@@ -1,0 +1,46 @@
+import { expect, it, test, vi } from 'vitest';
+import { VirtualClock } from '../../../engine/virtual-clock.ts';
+import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
+import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
+import { applyOn, loadedOf, rotateOn } from '../../../sim/deployment.ts';
+import { copyWorld } from '../../../sim/grow-world.ts';
+import { SimWorld } from '../../../sim/sim-world.ts';
+
+vi.setConfig({ testTimeout: 240_000 });
+
+const cluster = clusterOf(plainEntry);
+const loaded = loadedOf(cluster);
+const deployed = new SimWorld(cluster, new VirtualClock());
+await applyOn(deployed, loaded);
+const world = (change: (world: SimWorld) => void): SimWorld => {
+  const copy = copyWorld(deployed, cluster);
+  change(copy);
+  return copy;
+};
+
+test.each<[string, SimWorld, object]>([
+  ['a control plane that is away', world((it) => it.machine('cp-2').cut()), { code: 'host-unreachable', message: expect.stringContaining('cp-2 could not be checked') }],
+  [
+    'a cluster that does not encrypt',
+    world((it) => it.machines.forEach((machine) => machine.remove(ENCRYPTION_CONFIG))),
+    { code: 'refused', message: expect.stringContaining('without encryption of Secrets') },
+  ],
+  ['machines without a cluster', new SimWorld(cluster, new VirtualClock()), { code: 'cluster-unreachable' }],
+  [
+    'a file that others wrote',
+    world((it) => it.machine('cp-3').write(ENCRYPTION_CONFIG, '{}')),
+    { code: 'refused', message: expect.stringContaining('cp-3 has none that kubewright wrote') },
+  ],
+])('%s: refused, and the next step is named', async (_what, it, error) => {
+  await expect(rotateOn(it, loaded)).rejects.toMatchObject({ ...error, hint: expect.stringMatching(/./) });
+});
+
+it('refuses while the cluster has a control plane that the file lacks', async () => {
+  const smaller = loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => name !== 'cp-3') }));
+  await expect(
+    rotateOn(
+      world(() => undefined),
+      smaller,
+    ),
+  ).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('the cluster file lacks the control plane cp-3') });
+});

@@ -1,0 +1,114 @@
+import { KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
+import { REBOOTING, REBOOT_ANNOTATION, REBOOT_REASONS } from '../../../facts/machine/reboot-state.ts';
+import { kubectl } from '../../../shell/kubectl.ts';
+import { command, quote } from '../../../shell/quote.ts';
+import { timeFlag } from '../../../shell/time-limit.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
+import { OWN_WORDS } from '../../../util/own-words.ts';
+import type { MeansKind } from '../../../actions/kind.ts';
+import { withCluster } from '../../../actions/predict.ts';
+import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
+
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
+
+/** The machine reboots a moment after the script has ended, unless it has done so since the plan was made. */
+export interface RebootAction {
+  readonly kind: 'reboot';
+  readonly bootId: string;
+  /** Only if the system asks for it. The scripts of packages decide that while they are installed. */
+  readonly isOptional?: true;
+}
+
+/** Time for the end of the script to reach the workstation. The reboot deletes it. */
+export const REBOOT_DELAY_SECONDS = 3;
+/** If systemd rejects the reboot, later runs must not wait for it. */
+const REBOOT = `systemctl reboot || rm -f ${REBOOTING}`;
+
+export const rebootKind: MeansKind<RebootAction> = {
+  words: ({ isOptional }) => `reboot${isOptional === true ? ', if the system asks for it after the update' : ''}`,
+  details: () => ({ command: 'systemctl reboot', restarts: 'the machine' }),
+  probes: () => [],
+  script: ({ bootId, isOptional }) => ({
+    shell: [
+      `[ "$(cat ${BOOT_ID})" = ${quote(bootId)} ] || { echo '${OWN_WORDS}the machine has rebooted already'; exit 0; }`,
+      ...(isOptional === true ? [REBOOT_REASONS, `[ -n "$(kw_reboot_reasons)" ] || { echo '${OWN_WORDS}the system asks for no reboot'; exit 0; }`] : []),
+      command('systemd-run', '--quiet', '--collect', `--on-active=${REBOOT_DELAY_SECONDS}`, '--timer-property=AccuracySec=100ms', '/bin/sh', '-c', REBOOT),
+      `: > ${REBOOTING}`,
+    ].join('\n'),
+    inputs: [],
+  }),
+};
+
+/** The kubelet of this boot reports that its node is Ready. A Node object keeps the last state from before a reboot for some time. */
+export interface KubeletBackAction {
+  readonly kind: 'kubelet-back';
+  readonly node: string;
+}
+
+const READY_SECONDS = 300;
+const ready = (field: string): string => `{.status.conditions[?(@.type=="Ready")].${field}}`;
+const STATUS = `jsonpath={.status.nodeInfo.bootID} ${ready('status')} ${ready('message')}`;
+
+/** Uses the kubelet's own credentials, because a worker has no others. After the reboot of the only control plane, most of the time passes before its API server answers. */
+function backShell(node: string): string {
+  const get = command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS);
+  return `${TELL}
+is_back() {
+  boot=$(cat ${BOOT_ID})
+  seen=$(command ${get} 2> "$KW_IN/errors") || seen=
+  case $seen in
+    "$boot True"*) return 0 ;;
+    "$boot "*) why="the kubelet to be Ready: $(printf '%s\\n' "\${seen#* * }" | head -n 1 | cut -c 1-200)" ;;
+    '') why='an API server to answer' ;;
+    *) why='the kubelet to report this boot' ;;
+  esac
+  unit=$(systemctl is-active kubelet.service) || why="kubelet.service, which is $unit"
+  tell "$why"; return 1
+}
+kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {
+  { tail -n 1 "$KW_IN/errors"; journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
+  printf 'the last wait was for %s\\n' "$why"; exit 1
+}`;
+}
+
+export const kubeletBackKind: MeansKind<KubeletBackAction> = {
+  words: ({ node }) => `wait until the kubelet of this boot reports ${node} as Ready`,
+  details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
+  probes: () => [],
+  lasts: () => ({ mostSeconds: READY_SECONDS }),
+  script: ({ node }) => ({ shell: backShell(node), inputs: [] }),
+};
+
+/** Writes or removes `REBOOT_ANNOTATION`. One script does it for all nodes, so a killed run leaves all of them or none. */
+export interface RebootsNotedAction {
+  readonly kind: 'reboots-noted';
+  /** Without a boot ID, the annotation is removed. */
+  readonly nodes: readonly { readonly node: string; readonly bootId?: string }[];
+}
+
+export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
+  words: ({ nodes }) => `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ${nameRanges(nodes.map(({ node }) => node))}`,
+  details: () => ({}),
+  probes: () => [],
+  lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
+  script: ({ nodes }) => ({
+    shell: [
+      'now=$(date +%s)',
+      ...nodes.map(({ node, bootId }) => {
+        const change = bootId === undefined ? `${REBOOT_ANNOTATION}-` : `${quote(`${REBOOT_ANNOTATION}=${bootId} `)}"$now"`;
+        return `${kubectl('annotate', 'node', node, '--overwrite')} ${change} > /dev/null`;
+      }),
+    ].join('\n'),
+    inputs: [],
+  }),
+  predict: ({ nodes: noted }, view) =>
+    withCluster(view, ({ nodes }) => {
+      const changed = noted.flatMap(({ node, bootId }) => {
+        const now = nodes[node];
+        if (now === undefined) return [];
+        const { [REBOOT_ANNOTATION]: _earlier, ...others } = now.annotations;
+        return [[node, { ...now, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } }] as const];
+      });
+      return { nodes: { ...nodes, ...Object.fromEntries(changed) } };
+    }),
+};

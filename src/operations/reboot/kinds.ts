@@ -1,0 +1,12 @@
+import { nodeCordonKind } from './actions/node-cordon.ts';
+import { updatesDownloadedKind, updatesInstalledKind } from './actions/os-packages.ts';
+import { kubeletBackKind, rebootKind, rebootsNotedKind } from './actions/reboot.ts';
+
+export const rebootKinds = {
+  'kubelet-back': kubeletBackKind,
+  'node-cordon': nodeCordonKind,
+  reboot: rebootKind,
+  'reboots-noted': rebootsNotedKind,
+  'updates-downloaded': updatesDownloadedKind,
+  'updates-installed': updatesInstalledKind,
+};

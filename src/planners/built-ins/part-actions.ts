@@ -1,0 +1,49 @@
+import type { Action } from '../../actions/action.ts';
+import { APPLIED_ANNOTATION } from '../../actions/kinds/objects.ts';
+import { resourceOf } from '../../actions/kinds/wait.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import { objectName } from '../../model/part-lists.ts';
+import { takesSystemPods } from '../../model/system-pods.ts';
+import { listsOf } from '../../parts/lists-of.ts';
+import { mainWorkloadOf } from '../../parts/part.ts';
+import type { Addon, AppliedPart, PartContext } from '../../parts/part.ts';
+import type { Planned } from '../../plan/plan.ts';
+import type { Planning } from '../planning/planning.ts';
+import { goal, means } from '../board/step-types.ts';
+import { objectsAction } from './objects-action.ts';
+import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+
+const CLEANUP_SECONDS = 180;
+
+export function partContext({ wide, release, defaults }: Planning, nodes: readonly NodeContext[]): PartContext {
+  return { wide, release, defaults, isSingleNode: nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1 };
+}
+
+/** The goal that applies the objects of a part, if it has any. */
+export function applyPart(planning: Planning, part: AppliedPart, context: PartContext): readonly Planned<Action>[] {
+  const documents = part.owner === 'kubewright' ? part.documents(context) : [];
+  return documents.length === 0 ? [] : [objectsAction(planning, part.title, documents, mainWorkloadOf(part))];
+}
+
+export const isOwnKey = (workload: string) =>
+  clusterKey(`kubewright installed ${workload}`, ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}), String);
+
+/** The actions that remove an add-on. None if somebody else has installed it. */
+export function removePart(planning: Planning, addon: Addon, context: PartContext): readonly Planned<Action>[] {
+  const { title, cleanup, objects = [] } = addon;
+  const workload = mainWorkloadOf(addon);
+  if (planning.board.read(undefined, isOwnKey(workload)) !== true) return [];
+  const others = objects.map(objectName).filter((name) => name !== resourceOf(workload)[1]);
+  const absent = goal({ kind: 'objects-absent', title, workload, others });
+  if (cleanup === undefined) return [absent];
+  const { action: replace } = objectsAction(planning, cleanup.title, cleanup.documents(context), workload);
+  return [means(replace), means({ kind: 'rolled-out', workload, deadlineSeconds: CLEANUP_SECONDS }), absent];
+}
+
+/** The workloads that a run waits for at its end, those of the network first. kube-proxy counts only if the run may change it. */
+export function awaitedWorkloads({ parts, defaults }: Planning, { isUpgrade }: { readonly isUpgrade: boolean }): readonly string[] {
+  const isProxyKept = !isUpgrade && !defaults.has('kube-proxy-cpu-request');
+  const all = listsOf(parts).workloads.filter(({ name }) => !(isProxyKept && name === KUBEADM_ADDONS['kube-proxy'].workload));
+  return [...all.filter(({ isOfNetwork }) => isOfNetwork === true), ...all.filter(({ isOfNetwork }) => isOfNetwork !== true)].map(({ name }) => name);
+}

@@ -1,0 +1,68 @@
+import { APPLIED_DIGEST_ENTRY } from '../../actions/kinds/objects.ts';
+import type { Action } from '../../actions/action.ts';
+import { kindOf } from '../../actions/kinds.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import type { SharedDocument } from '../../model/scope.ts';
+import type { Addon, PartContext } from '../../parts/part.ts';
+import type { Planned } from '../../plan/plan.ts';
+import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
+import { after } from '../board/step-handle.ts';
+import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
+import { sharedText } from '../documents/shared-text.ts';
+import type { Planning } from '../planning/planning.ts';
+import { CONTROL_PLANES, goal } from '../board/step-types.ts';
+import { applyPart, partContext, removePart } from './part-actions.ts';
+import { planDnsSettings } from './plan-dns-settings.ts';
+import { coreDnsGoals } from './plan-kubeadm-addons.ts';
+import { digestOf } from './objects-action.ts';
+
+/** Records the applied settings in the cluster. Later runs compare the file with them. */
+export function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
+  const [map] = appliedSettingsObjects(wide, defaults) as [SharedDocument & { readonly data: object }];
+  const digest = digestOf([map]);
+  const objects = board.texts.add(sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument));
+  return goal({ kind: 'objects', title: 'the settings of the cluster file', objects, digestHolder: APPLIED_SETTINGS.replace('/', '/ConfigMap/'), digest });
+}
+
+function planNetwork(planning: Planning, context: PartContext, needs: readonly DraftNeed[]): SomeStep {
+  const { parts, board } = planning;
+  const [plugin] = applyPart(planning, parts.network, context);
+  if (plugin === undefined) return undefined;
+  const isInstalled = kindOf(plugin.action).progress(board.reading()) === 'done';
+  return board.add({
+    id: 'cluster/network',
+    title: isInstalled ? 'set the CPU request of kube-proxy, which restarts its pods' : 'install the pod network',
+    on: { anyOf: CONTROL_PLANES },
+    needs,
+    actions: [plugin, ...applyPart(planning, parts.kubeProxy, context)],
+  });
+}
+
+interface AddonNeeds {
+  readonly api: readonly DraftNeed[];
+  readonly kubeProxy: SomeStep;
+  /** Members import the archive of an add-on first. Nodes that join have it by then. */
+  readonly images: readonly DraftNeed[];
+}
+
+export interface AddonSteps {
+  readonly network: SomeStep;
+  /** The steps of all add-ons, with that of the network. */
+  readonly all: readonly SomeStep[];
+}
+
+/** Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join. */
+export function planAddons(planning: Planning, nodes: readonly NodeContext[], { api, kubeProxy, images }: AddonNeeds): AddonSteps {
+  const { parts, board } = planning;
+  const context = partContext(planning, nodes);
+  const on = { anyOf: CONTROL_PLANES } as const;
+  const actions = [appliedSettingsAction(planning), ...coreDnsGoals(planning), ...applyPart(planning, parts.dns, context)];
+  const title = parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
+  const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
+  const dnsSettings = planDnsSettings(planning, [...api, ...after(dns)]);
+  const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
+  const draftOf = (addon: Addon) => ({ id: `cluster/${addon.name}`, on, needs: addon.artifacts?.archive === undefined ? api : [...api, ...images] });
+  const installed = parts.addons.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }));
+  const removed = parts.unwanted.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }));
+  return { network, all: [dns, dnsSettings, network, ...installed, ...removed] };
+}

@@ -1,0 +1,16 @@
+import { planAddons } from '../../built-ins/plan-built-ins.ts';
+import { planKubeProxy } from '../../built-ins/plan-kubeadm-addons.ts';
+import { finished, ofNodes } from '../../board/step-handle.ts';
+import { planAddresses } from '../../nodes/kubelet-certificates.ts';
+import type { Deployment } from '../deployment.ts';
+import type { Reached } from '../milestones.ts';
+
+/** Installs everything that needs only an API server. */
+export function installBuiltIns(
+  { planning, contexts, hosts }: Deployment,
+  { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
+): Reached<'kubeProxy' | 'addons' | 'addresses'> {
+  const kubeProxy = planKubeProxy(planning, hosts, api);
+  const addons = planAddons(planning, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
+  return { kubeProxy, addons, addresses: planAddresses(planning, contexts, api) };
+}

@@ -1,0 +1,120 @@
+import type { JoinState } from '../../facts/join-state.ts';
+import { joinState } from '../../facts/join-state.ts';
+import type { HostTraits } from '../../facts/host-traits.ts';
+import { architectureKey, traitsKey } from '../../facts/host-traits.ts';
+import type { ByArchitecture } from '../../catalogue/architectures.ts';
+import { architectureNamed } from '../../catalogue/architectures.ts';
+import type { Release } from '../../catalogue/release.ts';
+import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
+import type { Features } from '../../model/features.ts';
+import type { Reported } from '../../model/reported.ts';
+import { parseReported } from '../../model/reported.ts';
+import type { Parts } from '../../parts/parts-of.ts';
+import type { HostId, Slot } from '../../plan/plan.ts';
+import { toHostId, slotId } from '../../plan/plan.ts';
+import { CONNTRACK_SYSCTL } from '../../facts/decisions/conntrack.ts';
+import type { AddonWork } from './addon-work.ts';
+import type { ArtifactRefs } from './artifact-refs.ts';
+import type { ServingNode } from '../board/step-types.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
+import type { Restoration } from './restoration.ts';
+import { sysctlNames } from '../files/system.ts';
+import type { FailedCheck } from '../../facts/upgrade/kubeadm-checks.ts';
+
+/** Context that all planners of a deployment share. */
+export interface Planning {
+  readonly wide: ClusterWide;
+  readonly board: DraftBoard;
+  /** Read them with `artifactsOf`. */
+  readonly artifacts: ByArchitecture<ArtifactRefs>;
+  readonly release: Release;
+  /** The cluster's CA, as read from a control plane. Undefined if there is no cluster yet: a slot gets the CA after init. */
+  readonly ca: Reported<'certificates'> | undefined;
+  /** Defaults for settings that are not in the file. A running cluster keeps its own. */
+  readonly defaults: Features;
+  readonly parts: Parts;
+  readonly isContent: IsContent;
+  /** What charts and manifests need, in the order of their steps. */
+  readonly addonWork?: readonly AddonWork[] | undefined;
+  /** Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user. */
+  readonly leftOut: ReadonlyMap<string, string>;
+  /** Set while the cluster is being adopted. Its nodes keep their runtime. */
+  readonly isAdopting?: true;
+  /** Set if a backup becomes the contents of the new cluster. */
+  readonly restoration?: Restoration | undefined;
+  /** Labels and taints of the nodes in that backup. A run that continues a restore has them too. */
+  readonly restoredSettings?: Restoration['nodeSettings'];
+  /** Checks that `kubeadm upgrade` ignores, on one node or on all. */
+  readonly ignoredChecks?: readonly Pick<FailedCheck, 'check' | 'node'>[] | undefined;
+}
+
+/** Whether a text with secrets has this sha256. Planners do not have the secrets, so their caller answers. */
+export type IsContent = (parts: readonly (string | Slot<'text'>)[], sha256: string) => boolean;
+
+export const hostIdOfNode = ({ node }: NodeContext): HostId => toHostId(node.name);
+
+export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 'control-plane';
+
+const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
+
+/** Properties of the node's host. Undefined if it was not observed. */
+export function traitsOf(planning: Pick<Planning, 'board'>, context: NodeContext): HostTraits | undefined {
+  return planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
+}
+
+/** The artifacts for the node's processor. A node that was not observed gets no steps, so those of any control plane describe its drafts. */
+export function artifactsOf({ artifacts, board }: Planning, context: NodeContext): ArtifactRefs {
+  const [first = new Map()] = artifacts.values();
+  if (artifacts.size === 1) return first;
+  const own = architectureNamed(board.read(hostIdOfNode(context), architectureKey) ?? '');
+  return (own && artifacts.get(own)) ?? first;
+}
+
+/** Whether the node has joined, after the steps planned so far. An adoption has checked that for every node, and etcd may not run on the control planes yet. */
+export function joinStateOf({ board, isAdopting }: Planning, context: NodeContext): JoinState {
+  if (isAdopting === true) return 'joined';
+  return joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
+}
+
+const ETCD_PEER_PORT = 2380;
+
+/** The URL at which other members reach the etcd member of a node. */
+export function peerURLOf(address: string): string {
+  return `https://${address}:${ETCD_PEER_PORT}`;
+}
+
+/** The URL of the API server on a control plane, by its own address. */
+export function apiServerOf({ node }: NodeContext): string {
+  return `https://${node.address.openFor(node.name)}:${API_SERVER_PORT}`;
+}
+
+/** These control planes, for `Turns`. */
+export function servingNodes(controlPlanes: readonly NodeContext[]): readonly ServingNode[] {
+  return controlPlanes.map((context) => {
+    const { name, address } = context.node;
+    const { virtualAddress } = context.wide;
+    return {
+      node: name,
+      server: parseReported('server', apiServerOf(context)),
+      peerURL: peerURLOf(address.openFor(name)),
+      ...(virtualAddress !== undefined && { virtualAddress }),
+    };
+  });
+}
+
+/** The control planes that have joined, after the steps planned so far. */
+export function joinedControlPlanes(planning: Planning, contexts: readonly NodeContext[]): readonly NodeContext[] {
+  return contexts.filter((context) => isControlPlane(context) && joinStateOf(planning, context) === 'joined');
+}
+
+/** Facts that traits need and no action asks for. */
+export const traitProbes = ASKED_SYSCTLS.map((name) => ({ probe: 'sysctl', name }) as const);
+
+export const TOKEN_SLOT: Slot<'text'> = { slot: slotId('join-token'), type: 'text', secret: true, shown: 'bootstrap token of this run' };
+export const CA_SLOT: Slot<'text'> = { slot: slotId('cluster-ca'), type: 'text', secret: false, shown: 'certificate authority of the cluster' };
+export const PIN_SLOT: Slot<'text'> = { slot: slotId('ca-pin'), type: 'text', secret: false, shown: 'pin of the certificate authority' };
+
+export function pkiSlot(file: string): Slot<'text'> {
+  return { slot: slotId(`pki/${file}`), type: 'text', secret: true, shown: `${file} of the cluster` };
+}

@@ -1,8 +1,0 @@
-import type { Rule } from '../rule.ts';
-import { defineRule } from '../rule.ts';
-import type { AuditView } from './audit-view.ts';
-
-/** One check of the audit. */
-export type AuditRule = Rule<AuditView>;
-
-export const defineAuditRule = defineRule<AuditView>;

@@ -1,5 +1,0 @@
-import type { AuditSnapshot } from '../../facts/audit/audit-snapshot.ts';
-import type { Severity } from '../finding.ts';
-
-/** A problem, the only code that reports it, its severity, and a part of the evidence. */
-export type AuditCase = readonly [wrong: string, snapshot: AuditSnapshot, code: string, severity: Severity, evidence: string];
