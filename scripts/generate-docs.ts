@@ -6,6 +6,7 @@ import { commandsPage } from './docs/commands-page.ts';
 import { errorsPage } from './docs/errors-page.ts';
 import { performancePage } from './docs/performance-page.ts';
 import { RULE_FOLDERS, rulePages } from './docs/rule-pages.ts';
+import { supportPage } from './docs/support-page.ts';
 import { verifyCodesPage } from './docs/verify-codes-page.ts';
 
 const documents: Readonly<Record<string, () => string | Promise<string>>> = {
@@ -13,6 +14,7 @@ const documents: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/commands.md': commandsPage,
   'docs/errors.md': errorsPage,
   'docs/performance.md': performancePage,
+  'docs/support.md': supportPage,
   'docs/verify-codes.md': verifyCodesPage,
   ...rulePages(),
 };

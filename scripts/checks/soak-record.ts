@@ -4,11 +4,11 @@ import { z } from 'zod';
 import { changedSince, commitOf, digestOf, isSince } from './checkout.ts';
 
 /** In version control: the commit with which each check last passed. */
-const HISTORY = 'bench/results/soak.json';
+export const HISTORY = 'bench/results/soak.json';
 /** Only on this machine, and only until everything has passed: what a run with this code need not repeat. */
 const PROGRESS = '.test-results/soak-progress.json';
 
-const historySchema = z.record(z.string(), z.object({ commit: z.string(), day: z.string(), seconds: z.number() }));
+export const historySchema = z.record(z.string(), z.object({ commit: z.string(), day: z.string(), seconds: z.number() }));
 const progressSchema = z.object({ code: z.string(), passed: z.array(z.string()) });
 
 /** Pages and results change no outcome, and the soak writes results itself. */

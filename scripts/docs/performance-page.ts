@@ -100,8 +100,8 @@ function column<Key extends string>(rounds: readonly Readonly<Record<Key, number
 function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
   return {
     rows: [
-      row('create a cluster of 4 nodes', column(rounds, 'applySeconds')),
-      row('create it with a plain script', column(rounds, 'floorSeconds')),
+      row('create a cluster of 4 nodes, and check it from outside', column(rounds, 'applySeconds')),
+      row('create and check it with a plain script', column(rounds, 'floorSeconds')),
       row('memory of `apply` on the workstation', column(rounds, 'applyMemoryMb'), 'MB'),
       row('`verify`', column(rounds, 'verifySeconds')),
       row('`plan`', column(rounds, 'planSeconds')),

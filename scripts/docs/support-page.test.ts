@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { levelOf } from './support-page.ts';
+
+const passes = { 'backup/restore': { commit: 'a'.repeat(40), day: '2026-01-31', seconds: 1 } };
+
+it.each([
+  [{ every: ['test/e2e/a.test.ts'], long: ['backup/restore'] }, 'every change'],
+  [{ long: ['backup/restore'], simulated: ['a.test.ts'] }, 'long test'],
+  [{ byHand: true }, 'long test'],
+  [{ long: ['backup/unrecorded'], simulated: ['a.test.ts'] }, 'simulation only'],
+  [{ long: ['backup/unrecorded'] }, 'never run'],
+])('%j has the level %s', (evidence, level) => {
+  expect(levelOf({ what: 'a feature', ...evidence }, passes)).toBe(level);
+});

@@ -1,0 +1,223 @@
+# The rows of docs/support.md, by section. Run `make generate` after a change.
+# A row gets the highest level for which it has evidence. Without any, it is "never run".
+#   every:     files of `make test` that run it on lab machines
+#   long:      long tests that do so, as TOPIC/NAME. They count only with a pass in bench/results/soak.json
+#   byHand:    true if it has passed on machines without such a record
+#   simulated: files that test it with simulated machines, imitations or single programs
+#   note:      what the evidence covers or lacks. No stories of runs
+
+Systems:
+  - what: Debian 12
+    every: [test/e2e/01-deploy.test.ts]
+    note: Containers on a host with cgroup v1, without AppArmor.
+  - what: Debian 13
+    every: [test/e2e/01-deploy.test.ts]
+    note: Only as a worker.
+  - what: A node with its own kernel, cgroup v2, AppArmor and swap
+    long: [systems/virtual-machine]
+    note: One Debian worker, under emulation.
+  - what: Ubuntu 22.04, 24.04, 26.04
+    simulated: [test/e2e/09-stock-systems.test.ts, test/soak/systems/stock-systems.test.ts]
+    note: "[Imitations](lab.md#other-systems), without Ubuntu's kernel and packages."
+  - what: RHEL, Rocky Linux, AlmaLinux, CentOS Stream 9 and 10
+    simulated: [test/soak/systems/stock-systems.test.ts]
+    note: Imitations of Rocky Linux, without its kernel and packages.
+  - what: SELinux
+  - what: ufw
+    every: [test/e2e/09-stock-systems.test.ts]
+    note: Without IPv6 and the virtual address.
+  - what: firewalld
+    long: [systems/stock-systems]
+    note: Without IPv6 and the virtual address.
+  - what: arm64 nodes
+    simulated: [test/protocol/any-workstation.test.ts]
+    note: Of the builds for another processor, only that of pause has run.
+  - what: macOS as the workstation
+    simulated: [test/protocol/any-workstation.test.ts]
+    note: Without Apple's ssh, tar, ps and file system.
+  - what: WSL as the workstation
+  - what: Labs with KVM
+
+Releases and sizes:
+  - what: Kubernetes 1.36
+    every: [test/e2e/01-deploy.test.ts, test/e2e/10-upgrade.test.ts]
+    note: 1.36.3 and 1.36.8.
+  - what: Kubernetes 1.35 and 1.37
+    long: [releases/other-releases, upgrade/two-minors]
+    note: 1.35.12, 1.37.2 and 1.37.3.
+  - what: Kubernetes 1.33 and 1.34, adopted
+    long: [adopt/kubeadm, adopt/older-kubespray]
+    note: 1.33.4 and 1.34.3 from conda-forge, with a newer CoreDNS, etcd 3.5 and containerd 1.6.
+  - what: Kubernetes 1.31 and 1.32, adopted
+    simulated: [src/sim/older-releases.test.ts, test/soak/releases/older-releases.test.ts]
+    note: Flags, fields and manifests are compared with the real programs.
+  - what: Downloads and builds of 1.31 to 1.34
+  - what: Clusters that kubewright 0.1.0 made
+    long: [releases/first-release]
+  - what: Up to eight nodes, or five control planes
+    long: [nodes/growth]
+  - what: Larger clusters
+    simulated: [scripts/bench/plan-size.ts]
+    note: Labs of 12 and 13 nodes deploy, but fail `verify` on a host with 2 cores.
+
+Network:
+  - what: flannel, NetworkPolicies, kube-proxy with iptables
+    every: [test/e2e/03-network-policies.test.ts]
+    note: With kube-router 2.1.0. Source `upstream` installs 2.11.1, which has passed only by hand.
+  - what: kube-proxy with nftables
+    long: [network/kube-proxy]
+  - what: kube-proxy with ipvs, or no kube-proxy
+    simulated: [src/sim/kube-proxy.test.ts, test/soak/network/ipvs.test.ts]
+    note: ipvs runs in one real kube-proxy, but not in a whole cluster.
+  - what: Calico
+    simulated: [test/soak/charts/public-charts.test.ts]
+    byHand: true
+    note: 3.31.7 with vxlan, built from source without eBPF code. No recorded test runs its pods.
+  - what: Cilium
+    simulated: [test/soak/charts/public-charts.test.ts]
+    note: A real API server accepts its objects. Its pods have never run.
+  - what: Removal of the BPF programs of Cilium and Calico
+    simulated: [test/artifacts/plugin-programs.test.ts]
+    note: With small programs in a network namespace, not with those of the plugins.
+  - what: A chart as the network plugin
+    long: [charts/lifecycle]
+    note: With flannel's chart.
+  - what: Dual stack
+    long: [network/dual-stack]
+    note: With flannel.
+  - what: Settings of DNS
+    long: [network/dns-settings, upgrade/edited-coredns]
+    byHand: true
+    note: Without a restore.
+  - what: Virtual address
+    long: [access/api-access]
+    note: Without the installation of keepalived from a mirror.
+  - what: Upstream's network tests
+    byHand: true
+    note: All 90 [selected cases](conformance.md#cases) pass with 1.36.3, without retries.
+  - what: Upstream's whole conformance suite
+
+Add-ons:
+  - what: Charts and manifests
+    long: [charts/lifecycle]
+    note: Also from a bundle.
+  - what: Public charts, kustomizations, takeovers, failed hooks
+    simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
+    note: With a real API server, but no pods.
+  - what: Manifests from a URL, nodes that pull pinned images, a restore with add-ons
+  - what: MetalLB, Traefik, local-path
+    long: [charts/presets]
+    byHand: true
+    note: Upstream's charts, with images built from source. Traefik 3.7.1 instead of 3.7.11.
+  - what: Metrics for Prometheus
+    long: [settings/monitoring]
+
+Build and change a cluster:
+  - what: Create and verify a cluster
+    every: [test/e2e/01-deploy.test.ts, test/e2e/02-no-op.test.ts]
+  - what: Preflight
+    every: [test/e2e/08-preflight.test.ts]
+    long: [preflight/unfit-machines]
+  - what: Continue after a kill or a power cut
+    long: [interruptions/kill, interruptions/random-deaths]
+  - what: Serve without one control plane
+    long: [outages/power-cut]
+  - what: Add and remove a control plane, change a flag
+    every: [test/e2e/08-upkeep.test.ts]
+  - what: Replace, move and rename nodes, remove dead ones
+    long: [nodes/changes, nodes/clients-during-changes]
+  - what: Change settings of components and kubelets
+    long: [settings/changes, settings/cpu-policy]
+  - what: Stop at a kubelet that does not start or ends pods
+    simulated: [src/sim/kept.test.ts, src/sim/upgrade.test.ts]
+  - what: Packages and sysctls of new nodes
+    long: [reboot/os-update]
+  - what: Runtimes and data folders of new nodes
+    byHand: true
+  - what: Changes of these on running nodes, extra kernel modules, reset of data folders
+    simulated: [src/sim/node-system.test.ts]
+  - what: Files for authentication, authorization and the scheduler
+    long: [access/api-access]
+    note: With a real identity provider.
+  - what: Other files of the control plane
+    simulated: [test/artifacts/control-plane-files.test.ts]
+  - what: Patch upgrade
+    every: [test/e2e/10-upgrade.test.ts]
+  - what: Minor upgrade
+    long: [upgrade/patch-and-minor, upgrade/troubled]
+    note: Of kubeadm's checks, only that of the Job is made to fail on machines.
+  - what: Drains with budgets and local volumes
+    long: [upgrade/workloads]
+    note: With stand-ins for operators such as Longhorn and CloudNativePG.
+  - what: Reboots, and updates with apt
+    long: [reboot/os-update]
+    note: On containers, so without a new kernel.
+  - what: Updates with dnf
+    simulated: [src/facts/machine/os-updates.test.ts]
+  - what: Repair of damage
+    long: [outages/damage]
+  - what: Reset
+    long: [reset/four-machines]
+  - what: The page and bug reports
+    long: [page/page]
+    note: With Chromium.
+
+Data and keys:
+  - what: Backup, and restore on the same machines
+    every: [test/e2e/08-upkeep.test.ts]
+    long: [backup/restore-in-place]
+  - what: Restore on other machines
+    long: [backup/restore]
+  - what: Restore to the version before an upgrade
+    simulated: [src/sim/restore-in-place.test.ts]
+  - what: Scheduled snapshots and uploads
+    long: [backup/uploaded-snapshots]
+    note: With s3rver, behind a server that has AWS's rules.
+  - what: AWS S3 itself
+  - what: Recovery of the quorum
+    long: [backup/recover]
+  - what: Defragmentation
+    long: [backup/full-etcd]
+    note: With a small database.
+  - what: Renewal of certificates
+    long: [keys/certificates]
+  - what: Replacement of CAs and keys
+    long: [keys/ca-rotation, keys/service-account-key, keys/encryption-key]
+
+Programs and images:
+  - what: Sources `go` and `upstream`
+    every: [test/e2e/01-deploy.test.ts]
+    note: A local server with the publishers' layout serves programs built from Go modules.
+  - what: The publishers' own servers and images
+    note: '`make test-publishers` [tries them](downloads.md#test-the-publishers-servers).'
+  - what: Bundles, without a network
+    long: [downloads/offline]
+  - what: Nodes that download, registries, HTTP proxy
+    long: [downloads/machines-that-fetch, downloads/proxy-and-registries]
+    note: With local servers.
+
+Clusters of other tools:
+  - what: Audit
+    every: [test/e2e/04-audit.test.ts]
+    long: [audit/corruptions]
+  - what: Repairs of the audit
+    long: [audit/story-shared-address, audit/story-one-endpoint]
+  - what: Kubespray's playbooks after a repair
+  - what: Adoption of Kubespray's layout, one control plane
+    every: [test/e2e/11-adopt.test.ts]
+    note: The tests build this layout themselves.
+  - what: The same with three control planes, and its undo
+    long: [adopt/kubespray]
+    note: Power cuts, and kills during the undo, are only simulated.
+  - what: Import, repair and adoption of a cluster that Kubespray built
+    byHand: true
+    note: Kubespray 46dbdd39, Kubernetes 1.36.3, flannel, three control planes and a worker.
+  - what: Adoption of kubeadm's layout, one control plane
+    long: [adopt/kubeadm]
+  - what: Adoption of kubeadm's layout, several control planes
+    simulated: [src/sim/older-releases.test.ts]
+  - what: Adoption with ipvs, Calico, a DNS cache, kube-vip or a load balancer
+    simulated: [src/sim/adoption.test.ts, src/sim/adoption-variants.test.ts]
+  - what: Adoption with etcd on other machines
+    simulated: [src/sim/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
+    note: The scripts run with real etcd on one host.
