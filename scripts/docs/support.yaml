@@ -22,6 +22,9 @@ Systems:
   - what: RHEL, Rocky Linux, AlmaLinux, CentOS Stream 9 and 10
     simulated: [test/soak/systems/stock-systems.test.ts]
     note: Imitations of Rocky Linux, without its kernel and packages.
+  - what: Installation of packages that keeps sshd working
+    simulated: [test/protocol/package-managers.test.ts]
+    note: Debian 12's apt and dnf, with stand-ins for the packages and sshd.
   - what: SELinux
   - what: ufw
     every: [test/e2e/09-stock-systems.test.ts]
